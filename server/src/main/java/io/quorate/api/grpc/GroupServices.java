@@ -13,7 +13,6 @@ import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.kv.KvService;
 import io.quorate.api.kv.MultiTxns;
 import io.quorate.api.kv.Pipelines;
-import io.quorate.api.lock.LockContext;
 import io.quorate.api.lock.LocksService;
 import io.quorate.api.ring.RingKeyspaceService;
 import io.quorate.api.ring.RingKvService;
@@ -96,7 +95,7 @@ final class GroupServices {
                         local::directory,
                         node.access().sync(),
                         local.txns());
-        var locks = new LocksService(new LockContext(context, group.watches(), System::nanoTime));
+        var locks = new LocksService(context, group.watches(), System::nanoTime);
         var watches = new WatchService(context, group.watches(), node.memory().responses(), events);
         var history = new HistoryService(context.writes(), local.firstState()::clusterVersion);
         var surveyor = new ClusterSurveyor(node, channels, failures);

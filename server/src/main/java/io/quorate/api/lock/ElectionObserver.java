@@ -28,17 +28,17 @@ final class ElectionObserver implements OneShotWatch.Listener {
 
     private LockQueue queue;
     private final ServerCallStreamObserver<LeaderResponse> call;
-    private final LockContext context;
+    private final LocksService service;
     private final ReadGuard guard;
     private Optional<OneShotWatch> watch = Optional.empty();
     private long publishedRevision = -1;
     private boolean isDue;
 
     ElectionObserver(
-            LockQueue queue, ServerCallStreamObserver<LeaderResponse> call, LockContext context) {
+            LockQueue queue, ServerCallStreamObserver<LeaderResponse> call, LocksService service) {
         this.queue = queue;
         this.call = call;
-        this.context = context;
+        this.service = service;
         this.guard = Permit.ofCall().reading(queue::keysIn);
         call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
         call.setOnReadyHandler(
@@ -49,7 +49,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
 
     /** Finds the keyspace, and starts the first check. */
     void begin(String keyspace) {
-        context.group().names().resolve(keyspace, call, this::beginIn);
+        service.group().names().resolve(keyspace, call, this::beginIn);
     }
 
     private void beginIn(int keyspace) {
@@ -62,8 +62,8 @@ final class ElectionObserver implements OneShotWatch.Listener {
         isDue = false;
         if (call.isCancelled()) return;
         BiConsumer<ResponseHeader, Optional<KeyVersion>> publish =
-                (seen, first) -> context.onLoop(call, () -> publish(seen, first));
-        context.group().reads().query(queue.keyspace(), guard, call, queue::first, publish);
+                (seen, first) -> service.onLoop(call, () -> publish(seen, first));
+        service.group().reads().query(queue.keyspace(), guard, call, queue::first, publish);
     }
 
     private void publish(ResponseHeader seen, Optional<KeyVersion> first) {
@@ -75,7 +75,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
                 first.map(place -> KeySpan.ofKey(queue.keyspace(), place.key()))
                         .orElseGet(queue::span);
         var selector = WatchSelector.allOf(span);
-        var next = new OneShotWatch(context, selector, seen.getRevision() + 1, IDLE_NANOS, this);
+        var next = new OneShotWatch(service, selector, seen.getRevision() + 1, IDLE_NANOS, this);
         watch = Optional.of(next);
         next.begin();
     }

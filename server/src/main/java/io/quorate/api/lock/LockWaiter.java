@@ -40,7 +40,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     /** The longest time to wait that a client may ask for. */
     private static final long WAIT_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    private final LockContext context;
+    private final LocksService service;
     private final ServerCallStreamObserver<T> call;
     private final StreamObserver<?> enqueuedCall;
     private final Function<LockResponse, T> toResponse;
@@ -64,14 +64,14 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
      * key in the lock's queue, with {@code value}. Without a value, an existing key is unchanged.
      */
     LockWaiter(
-            LockContext context,
+            LocksService service,
             LockRequest request,
             Optional<Bytes> value,
             StreamObserver<T> responses,
             Function<LockResponse, T> toResponse) {
         this.queue = LockQueue.of(request.getName());
         check(request);
-        this.context = context;
+        this.service = service;
         this.call = (ServerCallStreamObserver<T>) responses;
         this.enqueuedCall = EnqueuedCall.of(call);
         this.toResponse = toResponse;
@@ -81,7 +81,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         this.createRevision = request.getCreateRevision();
         this.hasTimeout = request.getWaitMs() != 0;
         long waitMs = hasTimeout ? request.getWaitMs() : WAIT_MS_MAX;
-        this.deadlineNanos = context.clock().getAsLong() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+        this.deadlineNanos = service.clock().getAsLong() + TimeUnit.MILLISECONDS.toNanos(waitMs);
         call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
     }
 
@@ -95,7 +95,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     /** Joins the queue, unless the request names an existing entry, and starts to wait. */
     void begin() {
-        context.group().names().resolve(keyspaceName, call, this::begin);
+        service.group().names().resolve(keyspaceName, call, this::begin);
     }
 
     private void begin(int keyspace) {
@@ -110,7 +110,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                         this::enqueued,
                         refused -> Responses.fail(call, (StatusRuntimeException) refused));
         Command command = LockCommands.enqueue(queue, lease, value);
-        WriteSubmitter writes = context.group().writes();
+        WriteSubmitter writes = service.group().writes();
         writes.command(permit, command, entered, (outcome, _) -> LockCommands.enqueued(outcome));
     }
 
@@ -131,7 +131,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         ReadGuard guard = permit.locking(queue.name());
         Function<KeyValueView, LockQueue.Rank> rank =
                 view -> queue.rank(view, queue.key(lease), createRevision);
-        context.group().reads().query(queue.keyspace(), guard, enqueuedCall, rank, this::ranked);
+        service.group().reads().query(queue.keyspace(), guard, enqueuedCall, rank, this::ranked);
     }
 
     private void ranked(ResponseHeader seen, LockQueue.Rank rank) {
@@ -142,7 +142,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                             call,
                             RejectionErrors.status(new Rejection.StaleFence(createRevision, 0)));
             case LockQueue.Rank.Behind(Bytes before) ->
-                    context.onLoop(enqueuedCall, () -> await(seen, before));
+                    service.onLoop(enqueuedCall, () -> await(seen, before));
         }
     }
 
@@ -155,13 +155,13 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     /** Watches the entry just ahead in the lock's queue, until this call's deadline. */
     private void watchAfter(long revision) {
-        long left = deadlineNanos - context.clock().getAsLong();
+        long left = deadlineNanos - service.clock().getAsLong();
         if (left <= 0) {
             respond(header, false);
             return;
         }
         var selector = WatchSelector.allOf(KeySpan.ofKey(queue.keyspace(), predecessor));
-        var next = new OneShotWatch(context, selector, revision + 1, left, this);
+        var next = new OneShotWatch(service, selector, revision + 1, left, this);
         watch = Optional.of(next);
         next.begin();
     }

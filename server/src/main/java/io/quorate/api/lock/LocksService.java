@@ -2,8 +2,7 @@ package io.quorate.api.lock;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.api.group.ViewReads;
-import io.quorate.api.group.WriteSubmitter;
+import io.quorate.api.group.GroupContext;
 import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.Requests;
@@ -12,7 +11,9 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Outcome;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.watch.WatchHub;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
 import io.quorate.v1.CampaignRequest;
@@ -36,18 +37,24 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
  * Serves distributed locks, which clients get in the order of their requests, and leader elections,
- * which are locks whose holders publish a value.
+ * which are locks whose holders publish a value. {@code clock} gives monotonic nanoseconds.
  */
-public record LocksService(LockContext context)
+public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
         implements LocksGrpc.AsyncService, ElectionsGrpc.AsyncService {
+
+    /** Runs a task on the loop. Any thread may call this. */
+    void onLoop(StreamObserver<?> call, Runnable what) {
+        group.read(ReplicaInput.ReadLevel.EVENTUAL, call, (_, _) -> what.run());
+    }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> responses) {
-        new LockWaiter<>(context, request, Optional.empty(), responses, lock -> lock).begin();
+        new LockWaiter<>(this, request, Optional.empty(), responses, lock -> lock).begin();
     }
 
     @Override
@@ -74,14 +81,14 @@ public record LocksService(LockContext context)
         IntConsumer submit =
                 keyspace -> {
                     Command command = LockCommands.dequeue(keyspace, place);
-                    context.group().writes().command(permit, command, responses, respond);
+                    group.writes().command(permit, command, responses, respond);
                 };
-        context.group().names().resolve(place.getKeyspace(), responses, submit);
+        group.names().resolve(place.getKeyspace(), responses, submit);
     }
 
     /** The response header for a command that may have changed a lock's queue of waiters. */
     private ResponseHeader header(Outcome outcome, ReplicaPosition position) {
-        return context.group().headers().ofChange(position, LockCommands.txn(outcome).revision());
+        return group.headers().ofChange(position, LockCommands.txn(outcome).revision());
     }
 
     @Override
@@ -95,7 +102,7 @@ public record LocksService(LockContext context)
                         .setWaitMs(request.getWaitMs())
                         .build();
         Optional<Bytes> value = Optional.of(Requests.bytes(request.getValue()));
-        new LockWaiter<>(context, lock, value, responses, LocksService::campaigned).begin();
+        new LockWaiter<>(this, lock, value, responses, LocksService::campaigned).begin();
     }
 
     private static CampaignResponse campaigned(LockResponse lock) {
@@ -110,15 +117,14 @@ public record LocksService(LockContext context)
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
         Fence place = request.getFence();
         Permit permit = Permit.ofCall().forLock();
-        WriteSubmitter writes = context.group().writes();
         UnaryOperator<Outcome> validate = done -> LockCommands.refuseUnlessProclaimed(place, done);
         IntConsumer submit =
                 keyspace -> {
                     Bytes value = Requests.bytes(request.getValue());
                     Command command = LockCommands.proclaim(keyspace, place, value);
-                    writes.command(permit, command, responses, validate, this::proclaimed);
+                    group.writes().command(permit, command, responses, validate, this::proclaimed);
                 };
-        context.group().names().resolve(place.getKeyspace(), responses, submit);
+        group.names().resolve(place.getKeyspace(), responses, submit);
     }
 
     private ProclaimResponse proclaimed(Outcome outcome, ReplicaPosition position) {
@@ -137,16 +143,15 @@ public record LocksService(LockContext context)
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
         Permit permit = Permit.ofCall();
-        ViewReads reads = context.group().reads();
         BiConsumer<ResponseHeader, Optional<KeyVersion>> respond =
                 (header, first) -> Responses.send(responses, response(header, first));
         IntConsumer read =
                 keyspace -> {
                     LockQueue queue = LockQueue.of(request.getName()).in(keyspace);
                     ReadGuard guard = permit.reading(queue::keysIn);
-                    reads.query(keyspace, guard, responses, queue::first, respond);
+                    group.reads().query(keyspace, guard, responses, queue::first, respond);
                 };
-        context.group().names().resolve(request.getContext().getKeyspace(), responses, read);
+        group.names().resolve(request.getContext().getKeyspace(), responses, read);
     }
 
     static LeaderResponse response(ResponseHeader header, Optional<KeyVersion> first) {
@@ -160,6 +165,6 @@ public record LocksService(LockContext context)
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
         var call = (ServerCallStreamObserver<LeaderResponse>) responses;
         String keyspace = request.getContext().getKeyspace();
-        new ElectionObserver(LockQueue.of(request.getName()), call, context).begin(keyspace);
+        new ElectionObserver(LockQueue.of(request.getName()), call, this).begin(keyspace);
     }
 }

@@ -62,13 +62,13 @@ final class OneShotWatch implements ReadCallback, WatchSink {
      * @param idleNanos how often to call {@link Listener#idle}
      */
     OneShotWatch(
-            LockContext context,
+            LocksService service,
             WatchSelector filter,
             long from,
             long idleNanos,
             Listener listener) {
-        this.group = context.group();
-        this.hub = context.hub();
+        this.group = service.group();
+        this.hub = service.hub();
         this.filter = filter;
         this.from = from;
         this.idleNanos = idleNanos;

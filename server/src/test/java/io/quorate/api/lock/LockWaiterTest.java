@@ -32,9 +32,8 @@ final class LockWaiterTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("jobs");
 
     private final ServiceFixture served = new ServiceFixture();
-    private final LockContext locking =
-            new LockContext(served.context, served.watches, () -> served.nowNanos);
-    private final LocksService service = new LocksService(locking);
+    private final LocksService service =
+            new LocksService(served.context, served.watches, () -> served.nowNanos);
     private Fence held;
 
     @BeforeEach
