@@ -51,12 +51,8 @@ public record WriteSubmitter(
     public <T> ReplicaInput.Write toInput(
             Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
         BooleanSupplier isWanted = () -> !Responses.isCancelled(responses);
-        return toInput(
-                permit.bind(write.command()),
-                responses,
-                write::validate,
-                write.response(),
-                isWanted);
+        Command command = permit.bind(write.command());
+        return toInput(command, responses, write::validate, write.response(), isWanted);
     }
 
     /** Submits a command for the current gRPC call. Throws a gRPC error if it is invalid. */

@@ -131,10 +131,8 @@ final class MultiTxnParts {
             List<GroupId> groups = groups();
             for (int i = 0; i < groups.size(); i++)
                 met.put(groups.get(i), new Floor(position.epoch(), committed.revisions().get(i)));
-            addParts(
-                    response.setSucceeded(true),
-                    committed.results(),
-                    group -> headers.ofPart(group, met.get(group)));
+            response.setSucceeded(true);
+            addParts(response, committed.results(), group -> headers.ofPart(group, met.get(group)));
         }
         return response.setHeader(headers.ofMultiTxn(position, met, session)).build();
     }

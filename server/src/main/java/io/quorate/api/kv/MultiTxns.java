@@ -32,6 +32,7 @@ import io.quorate.v1.Txn;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -62,23 +63,17 @@ public record MultiTxns(
             submit(permit, request, responses);
             return;
         }
+        Consumer<Boolean> retry =
+                isCurrent -> {
+                    Optional<StatusRuntimeException> refusal = whyNotHere(request);
+                    if (refusal.isEmpty()) submit(permit, request, responses);
+                    else if (isCurrent) throw refusal.get();
+                    else throw group.failures().of(new Failure.NotConfirmed());
+                };
         Context call = Context.current();
         sync.catchUp(
-                isCurrent -> {
-                    Runnable submit =
-                            () -> submitOnceConfirmed(isCurrent, permit, request, responses);
-                    Responses.checked(responses, call.wrap(submit));
-                });
-    }
-
-    private void submitOnceConfirmed(
-            boolean isCurrent,
-            Permit permit,
-            MultiTxnRequest request,
-            StreamObserver<MultiTxnResponse> responses) {
-        Optional<StatusRuntimeException> refusal = whyNotHere(request);
-        if (refusal.isEmpty()) submit(permit, request, responses);
-        else throw isCurrent ? refusal.get() : group.failures().of(new Failure.NotConfirmed());
+                isCurrent ->
+                        Responses.checked(responses, call.wrap(() -> retry.accept(isCurrent))));
     }
 
     private static void check(MultiTxnRequest request) {
@@ -138,11 +133,9 @@ public record MultiTxns(
     }
 
     private MultiTxnParts parts(MultiTxnRequest request) {
-        return new MultiTxnParts(
-                request,
-                request.getPartsList().stream()
-                        .map(part -> place(keyspace(part)).orElseThrow())
-                        .toList());
+        var places =
+                request.getPartsList().stream().map(part -> place(keyspace(part)).orElseThrow());
+        return new MultiTxnParts(request, places.toList());
     }
 
     private void submit(

@@ -13,11 +13,9 @@ import io.quorate.transport.Payloads;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.PutResponse;
-import io.quorate.v1.TxnDeleteResult;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnOperationResult;
 import io.quorate.v1.TxnPutResult;
-import io.quorate.v1.TxnReadResult;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.TxnResult;
 
@@ -109,16 +107,14 @@ record WriteResponses(ResponseHeaders headers) {
                     each.setPut(wire);
                 }
                 case Outcome.Deleted deleted ->
-                        each.setDelete(
-                                TxnDeleteResult.newBuilder()
-                                        .setDeleted(deleted.count())
-                                        .addAllPrevious(keyValues(deleted.previous())));
+                        each.getDeleteBuilder()
+                                .setDeleted(deleted.count())
+                                .addAllPrevious(keyValues(deleted.previous()));
                 case Outcome.Read read ->
-                        each.setRead(
-                                TxnReadResult.newBuilder()
-                                        .addAllKvs(keyValues(read.found()))
-                                        .setCount(read.count())
-                                        .setMore(read.more()));
+                        each.getReadBuilder()
+                                .addAllKvs(keyValues(read.found()))
+                                .setCount(read.count())
+                                .setMore(read.more());
                 case Outcome.Txn nested -> each.setTxn(result(operation.getTxn(), nested));
                 case Outcome.Registered _,
                         Outcome.Leased _,

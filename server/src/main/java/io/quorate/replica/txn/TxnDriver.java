@@ -251,7 +251,7 @@ public final class TxnDriver {
         var name = new StepName(step.command().getClass(), step.txn());
         if (group.ended.contains(name) || !group.proposed.add(name)) return;
         Bytes command = CommandCodec.encode(step.command());
-        var write = new ReplicaInput.Write(command, new Proposal(group, name));
+        var write = new ReplicaInput.Write(command, stepCallback(group, name));
         mailboxes.accept(step.group(), new ReplicaInput.TxnStep(write));
     }
 
@@ -397,41 +397,37 @@ public final class TxnDriver {
     }
 
     /** The callback for a two-phase commit step. A failed or ineffective step is proposed again. */
-    private final class Proposal implements WriteCallback {
+    private WriteCallback stepCallback(Group group, StepName name) {
+        return new WriteCallback() {
 
-        private final Group group;
-        private final StepName name;
+            @Override
+            public void done(Outcome outcome, ReplicaPosition position) {
+                end();
+            }
 
-        Proposal(Group group, StepName name) {
-            this.group = group;
-            this.name = name;
-        }
+            @Override
+            public void failed(Failure failure) {
+                end();
+            }
 
-        @Override
-        public void done(Outcome outcome, ReplicaPosition position) {
-            end();
-        }
+            private void end() {
+                group.proposed.remove(name);
+                group.ended.add(name);
+            }
 
-        @Override
-        public void failed(Failure failure) {
-            end();
-        }
+            /**
+             * Always true, except for a prepare step whose transaction is already decided or gone.
+             */
+            @Override
+            public boolean mayPropose() {
+                return name.kind() != Command.Prepare.class
+                        || find(name.txn()).filter(txn -> txn.decision().isEmpty()).isPresent();
+            }
 
-        private void end() {
-            group.proposed.remove(name);
-            group.ended.add(name);
-        }
-
-        /** Always true, except for a prepare step whose transaction is already decided or gone. */
-        @Override
-        public boolean mayPropose() {
-            return name.kind() != Command.Prepare.class
-                    || find(name.txn()).filter(txn -> txn.decision().isEmpty()).isPresent();
-        }
-
-        @Override
-        public long lockWaitNanos() {
-            return VOTE_NANOS_MAX;
-        }
+            @Override
+            public long lockWaitNanos() {
+                return VOTE_NANOS_MAX;
+            }
+        };
     }
 }
