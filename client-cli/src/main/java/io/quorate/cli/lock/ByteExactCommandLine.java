@@ -40,10 +40,7 @@ final class ByteExactCommandLine {
 
     private static String octal(byte[] bytes) {
         var text = new StringBuilder();
-        for (byte b : bytes) {
-            String digits = Integer.toOctalString(b & 0xFF);
-            text.append("\\0").repeat('0', 3 - digits.length()).append(digits);
-        }
+        for (byte b : bytes) text.append("\\0%03o".formatted(b & 0xFF));
         return text.toString();
     }
 }

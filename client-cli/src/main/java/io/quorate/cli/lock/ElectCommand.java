@@ -1,5 +1,6 @@
 package io.quorate.cli.lock;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 
 @Command(
         name = "elect",
@@ -49,12 +51,6 @@ public final class ElectCommand extends KeyspaceScopedCommand {
 
     /** How many changes of the leader may wait to be printed. */
     private static final int NOTIFICATIONS_MAX = 64;
-
-    private sealed interface Notification {
-        record Leads(Optional<Leader> leader) implements Notification {}
-
-        record Ended(KvException why) implements Notification {}
-    }
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")
     private String name;
@@ -97,47 +93,34 @@ public final class ElectCommand extends KeyspaceScopedCommand {
         interruption().onInterrupt(Thread.currentThread()::interrupt);
         Leadership won =
                 client.elections().withTtl(ttl).campaign(bytes(name), bytes(value.orElseThrow()));
-        var holding =
-                new LockRunner(
-                        "elect",
-                        "the leadership",
-                        interruption(),
-                        streams(),
-                        won::isLeading,
-                        won.lost(),
-                        won::resign);
-        LockRunner.printFence(this, won.fence());
-        return holding.untilInterrupted();
+        return new LockRunner(this, "the leadership", won::isLeading, won.lost(), won::resign)
+                .untilInterrupted(won.fence());
     }
 
     private int observe(KvClient client) throws IOException {
         interruption().interruptWhenReaderExits();
-        BlockingQueue<Notification> notifications = new ArrayBlockingQueue<>(NOTIFICATIONS_MAX);
+        var notifications =
+                new ArrayBlockingQueue<CompletableFuture<Optional<Leader>>>(NOTIFICATIONS_MAX);
         var listener =
                 new ElectionListener() {
                     @Override
                     public void leads(Optional<Leader> leader) {
-                        addLast(notifications, new Notification.Leads(leader));
+                        addLast(notifications, CompletableFuture.completedFuture(leader));
                     }
 
                     @Override
                     public void ended(KvException why) {
-                        addLast(notifications, new Notification.Ended(why));
+                        addLast(notifications, CompletableFuture.failedFuture(why));
                     }
                 };
         try (var _ = client.elections().observe(bytes(name), listener)) {
             while (true) {
-                switch (notifications.take()) {
-                    case Notification.Leads(Optional<Leader> leader) -> {
-                        printLeader(leader);
-                        streams().flush();
-                    }
-                    case Notification.Ended(KvException why) -> {
-                        if (why.reason() == Reason.CANCELLED && wasInterrupted()) {
-                            return interruption().exitCodeOfPrinting();
-                        }
-                        throw why;
-                    }
+                try {
+                    printLeader(Futures.await(notifications.take()));
+                    streams().flush();
+                } catch (KvException ended) {
+                    if (ended.reason() != Reason.CANCELLED || !wasInterrupted()) throw ended;
+                    return interruption().exitCodeOfPrinting();
                 }
             }
         } catch (InterruptedException interrupted) {
@@ -147,7 +130,7 @@ public final class ElectCommand extends KeyspaceScopedCommand {
     }
 
     /** If the queue is full, drops the oldest change: only the latest leader counts. */
-    private static void addLast(BlockingQueue<Notification> all, Notification latest) {
+    private static <T> void addLast(BlockingQueue<T> all, T latest) {
         while (!all.offer(latest)) all.poll();
     }
 

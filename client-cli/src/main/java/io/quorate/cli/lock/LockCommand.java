@@ -90,17 +90,8 @@ public final class LockCommand extends KeyspaceScopedCommand {
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
         HeldLock lock = held.get();
-        var holding =
-                new LockRunner(
-                        "lock",
-                        "the lock",
-                        interruption(),
-                        streams(),
-                        lock::isHeld,
-                        lock.lost(),
-                        lock::release);
+        var holding = new LockRunner(this, "the lock", lock::isHeld, lock.lost(), lock::release);
         if (!command.isEmpty()) return holding.run(command, lock.fence(), grace);
-        LockRunner.printFence(this, lock.fence());
-        return holding.untilInterrupted();
+        return holding.untilInterrupted(lock.fence());
     }
 }

@@ -1,9 +1,7 @@
 package io.quorate.cli.lock;
 
-import io.quorate.cli.base.Interruption;
-import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.output.ExitCode;
-import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Fence;
 import io.quorate.client.KvException;
@@ -25,50 +23,42 @@ final class LockRunner {
     /** How long a command may take to end itself when kvctl is interrupted. */
     private static final Duration INTERRUPTED_GRACE = Duration.ofSeconds(2);
 
-    private final String verb;
+    private final KvctlCommand owner;
     private final String held;
-    private final Streams streams;
     private final BooleanSupplier isHeld;
     private final CompletableFuture<KvException> lost;
     private final Supplier<CompletableFuture<Void>> release;
     private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
 
     /**
-     * @param verb the subcommand
+     * @param owner the subcommand, which prints and takes Ctrl-C
      * @param held "the lock" or "the leadership", for messages
      * @param isHeld whether the lock is still held, by this process's own clock
      * @param lost completes when the lock is lost
      */
     LockRunner(
-            String verb,
+            KvctlCommand owner,
             String held,
-            Interruption interruption,
-            Streams streams,
             BooleanSupplier isHeld,
             CompletableFuture<KvException> lost,
             Supplier<CompletableFuture<Void>> release) {
-        this.verb = verb;
+        this.owner = owner;
         this.held = held;
-        this.streams = streams;
         this.isHeld = isHeld;
         this.lost = lost;
         this.release = release;
-        interruption.onInterrupt(() -> interrupted.complete(null));
+        owner.interruption().onInterrupt(() -> interrupted.complete(null));
     }
 
-    /** Prints the lock's key and fencing token. */
-    static void printFence(Subcommand command, Fence fence) throws IOException {
-        command.print(
+    /** Prints the lock's key and fence, holds the lock until Ctrl-C, and returns the exit code. */
+    int untilInterrupted(Fence fence) throws IOException {
+        owner.print(
                 "key\t" + Text.escaped(fence.key()) + "\nfence\t" + fence,
                 json ->
                         json.field("key", fence.key())
                                 .field("create_revision", fence.createRevision())
                                 .field("fence", fence.toString()));
-        command.streams().flush();
-    }
-
-    /** Holds the lock until Ctrl-C, and returns the exit code. */
-    int untilInterrupted() {
+        owner.streams().flush();
         waitFor(CompletableFuture.anyOf(interrupted, lost));
         if (lost.isDone()) return reportLost("");
         releaseOrWarn();
@@ -79,7 +69,7 @@ final class LockRunner {
     int run(List<String> command, Fence fence, Duration grace) {
         ChildProcess child;
         try {
-            child = ChildProcess.start(command, fence, streams.inputOfProcesses());
+            child = ChildProcess.start(command, fence, owner.streams().inputOfProcesses());
         } catch (IOException cannotStart) {
             releaseOrWarn();
             warn(cannotStart.getMessage().strip() + ".");
@@ -131,8 +121,8 @@ final class LockRunner {
     }
 
     private void warn(String text) {
-        streams.error("kvctl " + verb + ": " + text);
-        streams.err().flush();
+        owner.printNote(text);
+        owner.streams().err().flush();
     }
 
     private static void waitFor(CompletableFuture<?> future) {

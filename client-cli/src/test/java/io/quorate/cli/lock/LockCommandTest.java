@@ -3,8 +3,8 @@ package io.quorate.cli.lock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.cli.Kvctl;
 import io.quorate.cli.KvctlRun;
-import io.quorate.cli.base.Interruption;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.Bytes;
 import io.quorate.client.Fence;
@@ -90,12 +90,12 @@ final class LockCommandTest {
     @Test
     void aLockThatEndedWhileAllWerePausedIsLost() {
         var unheard = new CompletableFuture<KvException>();
+        LockCommand lock =
+                Kvctl.whole(KvctlRun.streams()).getSubcommands().get("lock").getCommand();
         var holding =
                 new LockRunner(
-                        "lock",
+                        lock,
                         "the lock",
-                        new Interruption(),
-                        KvctlRun.streams(),
                         () -> false,
                         unheard,
                         () -> CompletableFuture.completedFuture(null));
