@@ -127,12 +127,9 @@ final class TxnParser {
                     case "mod" -> Field.MOD_REVISION;
                     default -> Field.LEASE;
                 };
-        long operand =
-                number(
-                        statement,
-                        3,
-                        field == Field.LEASE ? LeaseIdConverter::parse : Long::parseLong);
-        return Compare.number(Keys.of(key), field, relation, operand);
+        ToLongFunction<String> parser =
+                field == Field.LEASE ? LeaseIdConverter::parse : Long::parseLong;
+        return Compare.number(Keys.of(key), field, relation, number(statement, 3, parser));
     }
 
     private static Relation relation(Statement compare, String form) throws SyntaxException {

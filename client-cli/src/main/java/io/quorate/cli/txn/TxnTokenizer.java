@@ -75,23 +75,18 @@ final class TxnTokenizer {
 
     static List<Statement> statements(String text) throws SyntaxException {
         var split = new TxnTokenizer(text);
-        while (split.at < text.length()) split.step();
+        while (split.at < text.length()) split.step(text.charAt(split.at++));
         split.endStatement();
         return split.statements;
     }
 
-    private void step() throws SyntaxException {
-        char c = text.charAt(at);
+    private void step(char c) throws SyntaxException {
         switch (c) {
             case '\n', ';' -> {
                 endStatement();
                 if (c == '\n') line++;
-                at++;
             }
-            case ' ', '\t', '\r' -> {
-                endWord();
-                at++;
-            }
+            case ' ', '\t', '\r' -> endWord();
             case '#' -> {
                 if (inWord) take(c);
                 else while (at < text.length() && text.charAt(at) != '\n') at++;
@@ -108,7 +103,6 @@ final class TxnTokenizer {
     private void take(char c) {
         word.append(c);
         inWord = true;
-        at++;
     }
 
     /** Reads a comparison operator or a parenthesis. */
@@ -118,7 +112,6 @@ final class TxnTokenizer {
             return;
         }
         endWord();
-        at++;
         boolean hasMore = (c == '!' || c == '=') && at < text.length() && text.charAt(at) == '=';
         if (hasMore) at++;
         words.add(hasMore ? c + "=" : String.valueOf(c));
@@ -141,12 +134,8 @@ final class TxnTokenizer {
         if (c == '(') opens();
         if (open.isEmpty()) throw unquoted();
         boolean isPart = (c == '(' ? open.peek() : open.pop()) == Parenthesis.PART_OF_WORD;
-        if (isPart) {
-            take(c);
-        } else {
-            endWord();
-            at++;
-        }
+        if (isPart) take(c);
+        else endWord();
     }
 
     private SyntaxException unquoted() {
@@ -154,10 +143,10 @@ final class TxnTokenizer {
     }
 
     private void single() throws SyntaxException {
-        int end = text.indexOf('\'', at + 1);
+        int end = text.indexOf('\'', at);
         if (end < 0) throw new SyntaxException(line, "a ' is not closed");
         isQuoted = true;
-        append(text.substring(at + 1, end));
+        append(text.substring(at, end));
         at = end + 1;
     }
 
@@ -169,7 +158,6 @@ final class TxnTokenizer {
 
     private void quoted() throws SyntaxException {
         int begun = line;
-        at++;
         inWord = true;
         isQuoted = true;
         while (at < text.length() && text.charAt(at) != '"') {
