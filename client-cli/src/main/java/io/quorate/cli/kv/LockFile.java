@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * then writes a marker byte through its open handle. A waiter that still has the deleted file open
  * sees the marker, and opens a new lock file. A lock file left by a killed process blocks nobody.
  */
-final class LockFile implements AutoCloseable {
+record LockFile(Path path, FileChannel channel) implements AutoCloseable {
 
     /** How long to wait for the lock. Ample, because its holder writes only a few bytes. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -32,14 +32,6 @@ final class LockFile implements AutoCloseable {
 
     /** Excludes other threads of this process, which file locks do not. */
     private static final ReentrantLock THREADS = new ReentrantLock();
-
-    private final Path path;
-    private final FileChannel channel;
-
-    private LockFile(Path path, FileChannel channel) {
-        this.path = path;
-        this.channel = channel;
-    }
 
     /**
      * Waits for the lock.

@@ -17,18 +17,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The input of 'put --file': on each line a key, a tab and a value, with {@link Escapes}. */
-final class PairFile {
+/**
+ * The input of 'put --file': on each line a key, a tab and a value, with {@link Escapes}.
+ *
+ * @param text the file's content, with one character for each byte (ISO 8859-1)
+ */
+record PairFile(String text) {
 
     /** The file's size limit. The file is kept in memory, to check it before the first put. */
     private static final int BYTES_MAX = 64 << 20;
-
-    /** The file's content, with one character for each byte (ISO 8859-1). */
-    private final String text;
-
-    private PairFile(String text) {
-        this.text = text;
-    }
 
     /**
      * Reads and checks all pairs. Throws {@code IllegalArgumentException}, with the input's {@code

@@ -11,8 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs one kvctl command per line, and keeps the connections open. Used by one thread. */
-public final class Shell {
+/**
+ * Runs one kvctl command per line, and keeps the connections open. Used by one thread.
+ *
+ * @param defaults maps each option's environment variable to the option's default value
+ */
+record Shell(
+        ShellCommand.Runner runner,
+        Streams streams,
+        Map<String, String> defaults,
+        Clients clients,
+        OnFailure onFailure) {
 
     interface Lines {
 
@@ -23,37 +32,12 @@ public final class Shell {
         Interruption interruption();
     }
 
-    /** Parses and runs one command, as the kvctl process does. */
-    public interface Runner {
-
-        /** Returns the command's exit code. */
-        int run(String[] args, Streams streams, Interruption interruption, Clients clients);
-    }
-
     enum OnFailure {
         GOES_ON,
         ENDS
     }
 
-    private final Runner runner;
-    private final Streams streams;
-    private final Clients clients;
-    private final OnFailure onFailure;
-
-    /** {@code defaults} maps each option's environment variable to the option's default value. */
-    Shell(
-            Runner runner,
-            Streams streams,
-            Map<String, String> defaults,
-            Clients clients,
-            OnFailure onFailure) {
-        this.runner = runner;
-        this.streams = forCommands(streams, defaults);
-        this.clients = clients;
-        this.onFailure = onFailure;
-    }
-
-    private static Streams forCommands(Streams streams, Map<String, String> defaults) {
+    private Streams forCommands() {
         var environment = new HashMap<>(streams.environment());
         environment.putAll(defaults);
         return new Streams(
@@ -94,7 +78,7 @@ public final class Shell {
             streams.error("kvctl shell: you are in the shell already; 'exit' ends it.");
             return ExitCode.USAGE;
         }
-        int code = runner.run(words.toArray(String[]::new), streams, interruption, clients);
+        int code = runner.run(words.toArray(String[]::new), forCommands(), interruption, clients);
         // Clear the thread's interrupt flag, so that the next command does not see it.
         Thread.interrupted();
         return code;

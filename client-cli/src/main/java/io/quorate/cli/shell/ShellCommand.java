@@ -50,6 +50,13 @@ import java.util.function.Function;
         })
 public final class ShellCommand extends KvctlCommand {
 
+    /** Parses and runs one command, as the kvctl process does. */
+    public interface Runner {
+
+        /** Returns the command's exit code. */
+        int run(String[] args, Streams streams, Interruption interruption, Clients clients);
+    }
+
     @Option(
             names = "--history",
             paramLabel = "WHAT",
@@ -63,11 +70,11 @@ public final class ShellCommand extends KvctlCommand {
             description = "End at the first command whose exit code is not 0, with that code.")
     private boolean exitOnFailure;
 
-    private final Shell.Runner runner;
+    private final Runner runner;
     private final Function<Streams, CommandLine> commandTree;
 
     /** {@code commandTree} builds kvctl with all its subcommands, for completion. */
-    public ShellCommand(Shell.Runner runner, Function<Streams, CommandLine> commandTree) {
+    public ShellCommand(Runner runner, Function<Streams, CommandLine> commandTree) {
         this.runner = runner;
         this.commandTree = commandTree;
     }

@@ -1,6 +1,6 @@
 /**
  * {@code kvctl shell}: runs many commands over the same connections. This package must not know
- * {@code Kvctl}, which passes in a {@code Shell.Runner}.
+ * {@code Kvctl}, which passes in a {@code ShellCommand.Runner}.
  *
  * <p>Start reading at {@code Shell}.
  */
