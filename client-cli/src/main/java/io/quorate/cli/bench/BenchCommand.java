@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 
 @Command(
@@ -213,27 +214,17 @@ public final class BenchCommand extends Subcommand {
             printJson(json -> fields(json, report));
             return;
         }
+        double taken = report.nanos() / 1e9;
+        String rate = String.format(Locale.ROOT, "%s: %,.0f a second", verb, report.throughput());
+        String load = clients + " clients, " + valueSize + "-byte values";
         streams()
                 .line(
                         String.format(
-                                Locale.ROOT,
-                                "%s: %,.0f a second, %d clients, %d-byte values, %,d keys, %.1f s",
-                                verb,
-                                report.throughput(),
-                                clients,
-                                valueSize,
-                                keys,
-                                report.nanos() / 1e9));
-        streams()
-                .line(
-                        String.format(
-                                Locale.ROOT,
-                                "milliseconds: p50 %.2f  p90 %.2f  p99 %.2f  p99.9 %.2f  max %.2f",
-                                report.millisAt(50),
-                                report.millisAt(90),
-                                report.millisAt(99),
-                                report.millisAt(99.9),
-                                report.millisAt(100)));
+                                Locale.ROOT, "%s, %s, %,d keys, %.1f s", rate, load, keys, taken));
+        var times = new StringJoiner("  ", "milliseconds: ", "");
+        report.forEachLatency(
+                (name, millis) -> times.add(String.format(Locale.ROOT, "%s %.2f", name, millis)));
+        streams().line(times.toString());
         String byKind = report.errors().isEmpty() ? "" : " " + report.errors();
         streams().line("errors: " + report.errorCount() + byKind);
     }
@@ -248,14 +239,9 @@ public final class BenchCommand extends Subcommand {
                 .field("seconds", report.nanos() / 1e9, 3)
                 .field("operations", report.latencies().getTotalCount())
                 .field("per_second", report.throughput(), 1)
-                .object("milliseconds")
-                .field("p50", report.millisAt(50), 3)
-                .field("p90", report.millisAt(90), 3)
-                .field("p99", report.millisAt(99), 3)
-                .field("p99.9", report.millisAt(99.9), 3)
-                .field("max", report.millisAt(100), 3)
-                .end()
-                .object("errors");
+                .object("milliseconds");
+        report.forEachLatency((name, millis) -> json.field(name, millis, 3));
+        json.end().object("errors");
         report.errors().forEach(json::field);
         json.end();
     }

@@ -3,6 +3,7 @@ package io.quorate.cli.bench;
 import org.HdrHistogram.Histogram;
 
 import java.util.SortedMap;
+import java.util.function.ObjDoubleConsumer;
 
 /**
  * The result of a measurement that took {@code nanos}.
@@ -20,6 +21,15 @@ public record BenchReport(long nanos, Histogram latencies, SortedMap<String, Lon
     /** The latency in milliseconds that this percentage of the requests did not exceed. */
     public double millisAt(double percentile) {
         return latencies.getValueAtPercentile(percentile) / 1e6;
+    }
+
+    /** Passes on the latencies that kvctl shows, in milliseconds, each with its name. */
+    void forEachLatency(ObjDoubleConsumer<String> action) {
+        action.accept("p50", millisAt(50));
+        action.accept("p90", millisAt(90));
+        action.accept("p99", millisAt(99));
+        action.accept("p99.9", millisAt(99.9));
+        action.accept("max", millisAt(100));
     }
 
     public long errorCount() {
