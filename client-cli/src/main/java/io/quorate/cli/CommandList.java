@@ -3,65 +3,47 @@ package io.quorate.cli;
 import picocli.CommandLine.Help;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Lists the commands in {@code kvctl --help} under headings. */
 final class CommandList {
 
-    private record Section(String heading, List<String> commands) {}
+    private final Help help;
+    private final StringBuilder text = new StringBuilder();
 
-    private static final List<Section> SECTIONS =
-            List.of(
-                    section("Keys", "put", "get", "delete", "range", "watch", "txn", "session"),
-                    section(
-                            "Counters, sets and siblings",
-                            "incr",
-                            "sadd",
-                            "srem",
-                            "smembers",
-                            "resolve"),
-                    section("Leases and locks", "lease", "lock", "elect"),
-                    section("Keyspaces", "keyspace", "group", "transactions", "compact"),
-                    section(
-                            "Cluster",
-                            "status",
-                            "health",
-                            "top",
-                            "member",
-                            "transfer-leader",
-                            "standby",
-                            "digest"),
-                    section("Backups and moving data", "snapshot", "export", "import", "rewind"),
-                    section("Security", "auth", "user", "role", "cert"),
-                    section(
-                            "Tools",
-                            "shell",
-                            "playground",
-                            "bench",
-                            "verify",
-                            "completion",
-                            "version"));
-
-    private CommandList() {}
-
-    private static Section section(String heading, String... commands) {
-        return new Section(heading, List.of(commands));
+    private CommandList(Help help) {
+        this.help = help;
     }
 
     /** Renders the list of commands for the help. Skips those not registered with picocli. */
     static String render(Help help) {
-        var text = new StringBuilder();
-        for (Section section : SECTIONS) {
-            Map<String, Help> commands = new LinkedHashMap<>();
-            for (String name : section.commands()) {
-                Help command = help.subcommands().get(name);
-                if (command != null) commands.put(name, command);
-            }
-            if (commands.isEmpty()) continue;
-            text.append(help.createHeading("%n%s:%n", section.heading()));
-            text.append(help.commandList(commands));
+        var list = new CommandList(help);
+        list.add("Keys", "put", "get", "delete", "range", "watch", "txn", "session");
+        list.add("Counters, sets and siblings", "incr", "sadd", "srem", "smembers", "resolve");
+        list.add("Leases and locks", "lease", "lock", "elect");
+        list.add("Keyspaces", "keyspace", "group", "transactions", "compact");
+        list.add(
+                "Cluster",
+                "status",
+                "health",
+                "top",
+                "member",
+                "transfer-leader",
+                "standby",
+                "digest");
+        list.add("Backups and moving data", "snapshot", "export", "import", "rewind");
+        list.add("Security", "auth", "user", "role", "cert");
+        list.add("Tools", "shell", "playground", "bench", "verify", "completion", "version");
+        return list.text.toString();
+    }
+
+    private void add(String heading, String... names) {
+        Map<String, Help> commands = new LinkedHashMap<>();
+        for (String name : names) {
+            Help command = help.subcommands().get(name);
+            if (command != null) commands.put(name, command);
         }
-        return text.toString();
+        if (commands.isEmpty()) return;
+        text.append(help.createHeading("%n%s:%n", heading)).append(help.commandList(commands));
     }
 }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * the command's name.
  */
 public enum SharedOption {
+    // Every request uses the options from ENDPOINTS to OUTPUT.
     ENDPOINTS,
     CONTEXT,
     TLS_DIR,
@@ -37,16 +38,7 @@ public enum SharedOption {
 
     /** The options that every request to a member uses, plus the given ones. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
-        var all =
-                EnumSet.of(
-                        ENDPOINTS,
-                        CONTEXT,
-                        TLS_DIR,
-                        USER,
-                        PASSWORD_FILE,
-                        KEY_FILE,
-                        TIMEOUT,
-                        OUTPUT);
+        var all = EnumSet.range(ENDPOINTS, OUTPUT);
         all.addAll(List.of(more));
         return all;
     }

@@ -182,12 +182,9 @@ public final class PutCommand extends WriteCommand {
             return reportStored(result.header(), done.previous());
         }
         List<KeyValue> found = ((TxnResult.Read) result.results().getFirst()).kvs();
-        String state =
-                found.isEmpty()
-                        ? "does not exist"
-                        : "exists, and revision "
-                                + found.getFirst().modRevision()
-                                + " wrote it last";
+        String state = "does not exist";
+        if (!found.isEmpty())
+            state = "exists, and revision " + found.getFirst().modRevision() + " wrote it last";
         String why = "the key '" + Text.escaped(put.key()) + "' " + state;
         printError("COMPARE_FAILED", why + "; nothing was stored");
         return ExitCode.COMPARE_FAILED;

@@ -25,14 +25,8 @@ public final class RangeOptions {
     }
 
     public enum Order {
-        asc(Direction.ASCENDING),
-        desc(Direction.DESCENDING);
-
-        private final Direction onWire;
-
-        Order(Direction onWire) {
-            this.onWire = onWire;
-        }
+        asc,
+        desc
     }
 
     @Option(
@@ -88,6 +82,7 @@ public final class RangeOptions {
     }
 
     public static RangeQuery sorted(RangeQuery range, By by, Order order) {
-        return range.sortedBy(by.onWire, order.onWire);
+        Direction direction = order == Order.asc ? Direction.ASCENDING : Direction.DESCENDING;
+        return range.sortedBy(by.onWire, direction);
     }
 }

@@ -60,10 +60,8 @@ final class SessionFile {
 
         @Override
         public Guarantee convert(String text) {
-            for (Guarantee each : Guarantee.values()) {
-                if (name(each).equals(text)) return each;
-            }
             List<String> names = Stream.of(Guarantee.values()).map(Names::name).toList();
+            if (names.contains(text)) return Guarantee.values()[names.indexOf(text)];
             String valid = "the guarantees are " + String.join(", ", names);
             throw new TypeConversionException("'" + text + "' is not a guarantee; " + valid);
         }
