@@ -77,16 +77,15 @@ final class EtcdOptions {
                     "--etcd-password-file");
             return Optional.empty();
         }
-        try {
-            HostPort address = url.get().address();
-            Optional<Tls> tls = tls();
-            require(
-                    user.isEmpty() || tls.isPresent() || isLoopback(address),
-                    "kvctl sends a password in plain text only to loopback: give --etcd-cacert");
-            return Optional.of(new EtcdAccess(address, tls, user()));
-        } catch (IllegalArgumentException wrong) {
-            throw command.usageError(wrong.getMessage());
-        }
+        return Optional.of(command.orUsageError(() -> accessTo(url.get().address())));
+    }
+
+    private EtcdAccess accessTo(HostPort address) {
+        Optional<Tls> tls = tls();
+        require(
+                user.isEmpty() || tls.isPresent() || isLoopback(address),
+                "kvctl sends a password in plain text only to loopback: give --etcd-cacert");
+        return new EtcdAccess(address, tls, user());
     }
 
     private static boolean isLoopback(HostPort address) {

@@ -57,10 +57,9 @@ final class ImportBatcher {
     }
 
     void add(Entry entry) {
-        boolean isFull =
-                waiting.size() == (ring.isPresent() ? RingWrites.KEYS_MAX : Limits.TXN_LIST_MAX)
-                        || waitingBytes + entry.bytes()
-                                > (ring.isPresent() ? RingWrites.BYTES_MAX : BYTES_MAX);
+        int keysMax = ring.isPresent() ? RingWrites.KEYS_MAX : Limits.TXN_LIST_MAX;
+        int bytesMax = ring.isPresent() ? RingWrites.BYTES_MAX : BYTES_MAX;
+        boolean isFull = waiting.size() == keysMax || waitingBytes + entry.bytes() > bytesMax;
         // A transaction cannot put a key twice, so a repeated key starts a new batch.
         if (isFull || (!policy.isOfSets() && waitingKeys.contains(entry.key()))) flush();
         waiting.add(entry);

@@ -109,12 +109,8 @@ public final class ImportCommand extends MoveCommand {
             throw usageError("--fallback-ttl is from 1s to 720h");
         }
         KeyspaceResult target = client.keyspaces().describe(keyspace());
-        var run =
-                new Import(
-                        new ImportPolicy(target.keyspace(), fallbackTtl),
-                        prefix(),
-                        (key, why) -> printToStderr(refusal(key, why)),
-                        this::wasInterrupted);
+        var policy = new ImportPolicy(target.keyspace(), fallbackTtl);
+        var run = new Import(policy, prefix(), this::printRefusal, this::wasInterrupted);
         List<String> warnings;
         try (Source source = open(etcd);
                 var _ = ProgressLine.show(streams(), "import", run::progress)) {
@@ -158,13 +154,13 @@ public final class ImportCommand extends MoveCommand {
         return failed(failure, Outcome.UNKNOWN, isFinal ? state : state + next);
     }
 
-    private String refusal(Bytes key, KeyOutcome why) {
-        if (wantsJson())
-            return Json.of(json -> json.field("refused", why.name()).field("key", key));
+    private void printRefusal(Bytes key, KeyOutcome why) {
         Bytes start =
                 Bytes.wrap(Arrays.copyOf(key.toArray(), Math.min(key.size(), KEY_BYTES_SHOWN)));
         String shown = Text.escaped(start) + (start.size() < key.size() ? "..." : "");
-        return "kvctl import: refused '" + shown + "': " + why.description() + ".";
+        if (wantsJson())
+            printToStderr(Json.of(json -> json.field("refused", why.name()).field("key", key)));
+        else printToStderr("kvctl import: refused '" + shown + "': " + why.description() + ".");
     }
 
     private void report(Import run, List<String> warnings) throws IOException {

@@ -90,8 +90,7 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         static Cause of(Exception failure) {
             return switch (failure) {
                 case KvException why -> of(why);
-                case MoveException why ->
-                        new Cause(why.why().name(), why.getMessage(), exitCode(why));
+                case MoveException why -> of(why);
                 case IOException why ->
                         new Cause("FILE", FileErrors.message(why), ExitCode.BROKEN_STREAM);
                 default -> throw new IllegalArgumentException(failure);
@@ -108,10 +107,10 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
                     ErrorMessages.reasonName(why.reason()), ErrorMessages.cause(why), code);
         }
 
-        private static int exitCode(MoveException why) {
-            return why.why() == Why.ETCD_UNREACHABLE
-                    ? ExitCode.UNREACHABLE
-                    : ExitCode.NOT_FOUND_OR_REFUSED;
+        private static Cause of(MoveException why) {
+            boolean isUnreachable = why.why() == Why.ETCD_UNREACHABLE;
+            int code = isUnreachable ? ExitCode.UNREACHABLE : ExitCode.NOT_FOUND_OR_REFUSED;
+            return new Cause(why.why().name(), why.getMessage(), code);
         }
     }
 }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -152,13 +151,13 @@ final class Rewind {
 
     private void add(RewindPlan.Write write, WriteBatcher batcher) {
         Bytes key = write.key();
-        Action action = write.value().isPresent() ? Action.PUT : Action.DELETE;
-        Consumer<TxnResult.Each> onResult =
-                result ->
-                        done(
-                                ((TxnResult.Branch) result).succeeded() ? action : Action.CONFLICT,
-                                key);
-        batcher.add(key, write.bytes(), new Txn.Nested(write.txn()), onResult);
+        var guarded = new Txn.Nested(write.txn());
+        batcher.add(key, write.bytes(), guarded, result -> done(action(write, result), key));
+    }
+
+    private static Action action(RewindPlan.Write write, TxnResult.Each result) {
+        if (!((TxnResult.Branch) result).succeeded()) return Action.CONFLICT;
+        return write.value().isPresent() ? Action.PUT : Action.DELETE;
     }
 
     private void done(Action action, Bytes key) {

@@ -36,9 +36,8 @@ final class ListNames {
     List<String> all() {
         List<String> names = new ArrayList<>();
         for (int place = 0; place < appends.length(); place++) {
-            for (long generation = 0;
-                    generation * APPENDS_MAX <= appends.get(place);
-                    generation++) {
+            long last = appends.get(place) / APPENDS_MAX;
+            for (long generation = 0; generation <= last; generation++) {
                 names.add(name(place, generation));
             }
         }

@@ -39,18 +39,18 @@ final class OperationGenerator {
     private long written;
 
     OperationGenerator(
-            int client, SplittableRandom random, int registers, ListNames lists, Model model) {
+            int client, SplittableRandom random, ListNames lists, WorkloadRun.Settings settings) {
         this.client = client;
         this.random = random;
-        this.registers = registers;
+        this.registers = settings.keys();
         this.lists = lists;
         choices.add(new Choice(16, () -> new Invocation.Put(register(), unique())));
         choices.add(new Choice(10, this::putIf));
         choices.add(new Choice(4, () -> new Invocation.Delete(register())));
         choices.add(new Choice(10, this::append));
         choices.add(new Choice(8, this::transaction));
-        if (model.includesLinearizability()) addReads(Level.LINEARIZABLE, 3);
-        if (model.includesSessions()) {
+        if (settings.model().includesLinearizability()) addReads(Level.LINEARIZABLE, 3);
+        if (settings.model().includesSessions()) {
             addReads(Level.SESSION, 3);
             addReads(Level.EVENTUAL, 1);
         }

@@ -35,15 +35,10 @@ record VerifyReport(
     static VerifyReport ofRun(Optional<String> keyspace, WorkloadRounds.Last round) {
         WorkloadRun.Settings settings = round.run().settings;
         History seen = round.seen();
-        String heading =
-                "%s operations by %s clients on %s keys at %s members, held to %s; seed %s"
-                        .formatted(
-                                seen.size(),
-                                settings.clients(),
-                                settings.keys(),
-                                settings.addresses().size(),
-                                settings.model(),
-                                settings.seed());
+        String load = " by " + settings.clients() + " clients on " + settings.keys() + " keys";
+        String members = " at " + settings.addresses().size() + " members";
+        String test = ", held to " + settings.model() + "; seed " + settings.seed();
+        String heading = seen.size() + " operations" + load + members + test;
         var findings = Finding.weakened(round.findings(), round.run().whyInconclusive(seen));
         return new VerifyReport(
                 heading, keyspace, Optional.of(round), seen, settings.model(), findings);

@@ -102,9 +102,8 @@ public abstract class WorkloadDriver<R> {
         List<CompletableFuture<Void>> clients = new ArrayList<>();
         for (int number = 1; number <= settings.clients(); number++) {
             Runnable step = factory.create(number, seeds.split());
-            clients.add(
-                    CompletableFuture.runAsync(
-                            () -> repeat(step, end), Thread::startVirtualThread));
+            Runnable loop = () -> repeat(step, end);
+            clients.add(CompletableFuture.runAsync(loop, Thread::startVirtualThread));
         }
         return CompletableFuture.allOf(clients.toArray(CompletableFuture<?>[]::new));
     }

@@ -195,9 +195,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public Optional<String> whyInconclusive(History seen) {
         if (crash.isPresent()) return Optional.of("a client ended with " + crash.get());
         Optional<String> ofHistory = whyInconclusiveOf(seen);
-        if (ofHistory.isPresent()) return ofHistory;
-        if (!hasReadLast) return Optional.of("the last reads failed, which show lost writes");
-        return Optional.empty();
+        if (ofHistory.isPresent() || hasReadLast) return ofHistory;
+        return Optional.of("the last reads failed, which show lost writes");
     }
 
     /** Why a history proves nothing; empty if it has at least one acknowledged write. */
@@ -245,9 +244,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
             this.number = number;
             this.members = members;
             this.executor = executor;
-            generator =
-                    new OperationGenerator(
-                            number, random, settings.keys(), lists, settings.model());
+            generator = new OperationGenerator(number, random, lists, settings);
             int firstNumber = settings.clients() + 1 + number * BurstClient.SIZE;
             var bursts = new BurstClient(firstNumber, client, executor, recorder, settings.load());
             scenarios.add(bursts::pipeline);
