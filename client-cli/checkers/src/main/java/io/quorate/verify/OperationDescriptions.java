@@ -14,10 +14,8 @@ final class OperationDescriptions {
 
     static String of(Operation operation) {
         String what = of(operation.invocation()) + " -> " + of(operation.outcome());
-        String end =
-                operation.completed() == Operation.NEVER
-                        ? ""
-                        : Long.toString(operation.endedNanos());
+        boolean isOpen = operation.completed() == Operation.NEVER;
+        String end = isOpen ? "" : Long.toString(operation.endedNanos());
         return "client %s: %s [%s .. %s]"
                 .formatted(operation.client(), what, operation.invokedNanos(), end);
     }

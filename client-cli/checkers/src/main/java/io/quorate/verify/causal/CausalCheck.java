@@ -74,9 +74,8 @@ public final class CausalCheck {
         Map<Promise, Optional<String>> found = new EnumMap<>(Promise.class);
         for (Access other : key.accesses()) {
             if (!other.isDoneBefore(read.begunNanos())) continue;
-            long observed =
-                    observedNanos.getOrDefault(
-                            new Pair(read.session(), other.session()), Long.MIN_VALUE);
+            var sessions = new Pair(read.session(), other.session());
+            long observed = observedNanos.getOrDefault(sessions, Long.MIN_VALUE);
             boolean knows = isKnown.test(other);
             for (Promise promise : verdicts.keySet()) {
                 if (!promise.binds(read, other, copies, observed)) continue;

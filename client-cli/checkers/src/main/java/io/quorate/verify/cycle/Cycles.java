@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Finds dependency cycles, and names each after the most severe anomaly that it matches. G0 has
@@ -31,7 +30,6 @@ final class Cycles {
 
     private final Graph graph;
     private final Set<Integer> covered = new HashSet<>();
-    private final Map<String, Integer> reported = new TreeMap<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
 
     private Cycles(Graph graph) {
@@ -67,13 +65,13 @@ final class Cycles {
      * more severe anomaly was already reported.
      */
     private void each(Set<Kind> kinds, Kind first, Set<Kind> back, String name) {
+        int before = anomalies.size();
         for (List<Integer> component : Components.of(graph, kinds)) {
-            if (reported.getOrDefault(name, 0) == OF_A_KIND_MAX) return;
+            if (anomalies.size() - before == OF_A_KIND_MAX) return;
             Set<Integer> members = new HashSet<>(component);
             if (members.stream().anyMatch(covered::contains)) continue;
             Optional<List<Dependency>> cycle = cycle(members, first, back);
             if (cycle.isEmpty()) continue;
-            reported.merge(name, 1, Integer::sum);
             for (Dependency each : cycle.get()) covered.add(each.from());
             anomalies.add(explain(name, cycle.get()));
         }

@@ -31,8 +31,7 @@ final class Versions {
         this.transactions = transactions;
         for (int i = 0; i < transactions.size(); i++) recordWrites(i);
         for (Transaction reader : transactions) {
-            for (Step.Reads read : reader.reads())
-                order(reader.operation(), read.key(), read.elements());
+            for (Step.Reads read : reader.reads()) order(reader.operation(), read);
         }
         for (Transaction transaction : transactions) {
             Operation reader = transaction.operation();
@@ -57,10 +56,10 @@ final class Versions {
         }
     }
 
-    private void order(Operation reader, String key, List<String> elements) {
-        if (elements.size() > orders.getOrDefault(key, List.of()).size()) {
-            orders.put(key, elements);
-            longestReads.put(key, reader);
+    private void order(Operation reader, Step.Reads read) {
+        if (read.elements().size() > orders.getOrDefault(read.key(), List.of()).size()) {
+            orders.put(read.key(), read.elements());
+            longestReads.put(read.key(), reader);
         }
     }
 
@@ -143,20 +142,17 @@ final class Versions {
     private void lostUpdates() {
         Map<Element, Operation> updated = new HashMap<>();
         for (Transaction transaction : transactions) {
-            if (!transaction.operation().isOk()) continue;
+            Operation operation = transaction.operation();
+            if (!operation.isOk()) continue;
             Map<String, List<String>> appends = transaction.appends();
             for (Step.Reads read : transaction.readsOfOthers()) {
                 if (!appends.containsKey(read.key())) continue;
                 String last = read.elements().isEmpty() ? "" : read.elements().getLast();
                 var version = new Element(read.key(), last);
-                Operation other = updated.putIfAbsent(version, transaction.operation());
+                Operation other = updated.putIfAbsent(version, operation);
                 if (other == null) continue;
                 String why = "both read the same version of list " + read.key();
-                add(
-                        "lost update",
-                        why + ", and both appended to it",
-                        other,
-                        transaction.operation());
+                add("lost update", why + ", and both appended to it", other, operation);
             }
         }
     }

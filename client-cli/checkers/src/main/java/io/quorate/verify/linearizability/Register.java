@@ -50,9 +50,8 @@ public final class Register implements Model<Cell> {
         Map<String, Long> returned = new TreeMap<>();
         for (Operation operation : operations) {
             found(operation)
-                    .filter(
-                            found ->
-                                    found.modRevision() != 0 && writtenOnce.contains(found.value()))
+                    .filter(found -> found.modRevision() != 0)
+                    .filter(found -> writtenOnce.contains(found.value()))
                     .ifPresent(found -> returned.put(found.value(), found.modRevision()));
         }
         return new Register(true, writtenOnce, returned);

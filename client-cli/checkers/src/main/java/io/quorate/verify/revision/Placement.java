@@ -78,11 +78,8 @@ final class Placement {
         Operation other = writes.putIfAbsent(revision, operation);
         revisions.put(operation.id(), revision);
         if (other == null) return;
-        report(
-                "two writes at one revision",
-                "both took effect at revision " + revision,
-                other,
-                operation);
+        String why = "both took effect at revision " + revision;
+        report("two writes at one revision", why, other, operation);
     }
 
     /** Infers the revisions of puts with an unknown outcome from a response that shows them. */

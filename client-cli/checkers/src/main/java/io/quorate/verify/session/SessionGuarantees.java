@@ -81,10 +81,8 @@ public final class SessionGuarantees {
         for (Operation operation : history.operations()) {
             if (!operation.isOk()) continue;
             events.add(new Event(operation.invoked(), () -> checker.checkInvoked(operation)));
-            events.add(
-                    new Event(
-                            operation.completed(),
-                            () -> checker.session(operation).add(operation)));
+            Runnable remember = () -> checker.session(operation).add(operation);
+            events.add(new Event(operation.completed(), remember));
         }
         for (Merge merge : merges) events.add(new Event(merge.event(), () -> checker.merge(merge)));
         events.sort(Comparator.comparingLong(Event::position));

@@ -93,9 +93,8 @@ public final class WatchCheck {
             if (!hasBegun) begin(revision - 1);
             if (revision <= through) {
                 boolean isOld = revision < watched.from();
-                add(
-                        isOld ? "before its beginning" : "shown again or out of order",
-                        "revision " + revision + " comes behind " + through);
+                String name = isOld ? "before its beginning" : "shown again or out of order";
+                add(name, "revision " + revision + " comes behind " + through);
                 return;
             }
             missing(revision - 1);
@@ -127,9 +126,8 @@ public final class WatchCheck {
         private void missing(long upTo) {
             if (upTo <= through) return;
             for (var missed : expected.subMap(through, false, upTo, true).entrySet()) {
-                add(
-                        "missed change",
-                        "revision " + missed.getKey() + " never came: " + missed.getValue());
+                String why = "revision " + missed.getKey() + " never came: " + missed.getValue();
+                add("missed change", why);
             }
         }
 
