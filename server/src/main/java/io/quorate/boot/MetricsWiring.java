@@ -8,8 +8,6 @@ import io.quorate.api.grpc.JournalStats;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
 import io.quorate.call.memory.CallMemory;
-import io.quorate.core.NodeId;
-import io.quorate.peer.PeerListener;
 
 import java.io.File;
 import java.nio.file.Path;
@@ -22,30 +20,6 @@ final class MetricsWiring {
 
     static StoreListener store(NodeMetrics metrics) {
         return new StoreListener(metrics.disk()::committed, metrics.disk()::flushed);
-    }
-
-    static PeerListener peers(NodeMetrics metrics) {
-        return new PeerListener() {
-            @Override
-            public void connected(NodeId peer, boolean isConnected) {
-                metrics.peers().connected(peer, isConnected);
-            }
-
-            @Override
-            public void roundTripTook(NodeId peer, long nanos) {
-                metrics.peers().roundTripTook(peer, nanos);
-            }
-
-            @Override
-            public void sent(NodeId peer, long bytes) {
-                metrics.peers().sent(peer, bytes);
-            }
-
-            @Override
-            public void dropped(NodeId peer) {
-                metrics.peers().dropped(peer);
-            }
-        };
     }
 
     static CallsSample calls(CallMemory.Stats now) {

@@ -70,7 +70,7 @@ record NodeNetwork(
                         PeerCodecs.ALL,
                         storage.directory().knownPeers()::register,
                         gate.lostDiskGuard(),
-                        MetricsWiring.peers(metrics),
+                        metrics.peers(),
                         movedTo(config));
         peers.directory().clocks().countTimeBy(BootTimeClock.ofThisMachine());
         metrics.watchClock(peers.directory().clocks()::ownOffset);

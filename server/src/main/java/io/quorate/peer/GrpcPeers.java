@@ -13,6 +13,7 @@ import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.swim.MemberLiveness;
 import io.quorate.peer.v1.Hello;
 import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.PeerListener;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.node.IncarnationCheck;
 import io.quorate.replica.node.LostDiskGuard;
@@ -53,12 +54,12 @@ public final class GrpcPeers implements Outbox {
     /** The most peer links: twice the member limit, to allow for nodes that are not members yet. */
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
+    final PeerCodec codec;
+    final Handshake handshake;
     private final EventLoop loop;
     private final TlsDialler tls;
     private final LocalNodeInfo self;
-    private final PeerCodec codec;
     private final PeerDirectory directory;
-    private final Handshake handshake;
     private final LostDiskGuard lostDiskGuard;
     private final IntSupplier clusterVersion;
     private final SortedMap<NodeId, String> movedTo;
@@ -351,12 +352,10 @@ public final class GrpcPeers implements Outbox {
     /** The peers that seem to be up, with the addresses at which they answer. */
     public SortedMap<NodeId, String> reachable() {
         var addresses = new TreeMap<NodeId, String>();
-        links.forEach(
-                (peer, link) -> {
-                    if (directory.probes().on(peer) == MemberLiveness.DEAD) return;
-                    link.connectedAddress()
-                            .ifPresent(there -> addresses.put(peer, there.toString()));
-                });
+        for (NodeId peer : links.keySet()) {
+            if (directory.probes().on(peer) == MemberLiveness.DEAD) continue;
+            links.get(peer).connectedAddress().ifPresent(at -> addresses.put(peer, at.toString()));
+        }
         return addresses;
     }
 
@@ -421,15 +420,7 @@ public final class GrpcPeers implements Outbox {
         return self;
     }
 
-    PeerCodec codec() {
-        return codec;
-    }
-
     public PeerDirectory directory() {
         return directory;
-    }
-
-    Handshake handshake() {
-        return handshake;
     }
 }

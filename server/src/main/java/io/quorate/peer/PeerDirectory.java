@@ -3,6 +3,7 @@ package io.quorate.peer;
 import io.quorate.core.NodeId;
 import io.quorate.core.placement.Sites;
 import io.quorate.peer.v1.Hello;
+import io.quorate.replica.api.PeerListener;
 
 import java.util.Collections;
 import java.util.Map;

@@ -49,7 +49,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     public PeerService(GrpcPeers peers, Mailboxes mailboxes) {
         this.peers = peers;
-        this.handshake = peers.handshake();
+        this.handshake = peers.handshake;
         this.directory = peers.directory();
         this.mailboxes = mailboxes;
     }
@@ -106,7 +106,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                     if (message.getGroup() <= 0) throw new MalformedMessage("it names no group");
                     mailboxes.post(
                             new GroupId(message.getGroup()),
-                            new ReplicaInput.FromPeer(peer, peers.codec().decode(message)));
+                            new ReplicaInput.FromPeer(peer, peers.codec.decode(message)));
                 }
             } catch (MalformedMessage malformed) {
                 LOG.warn("malformed message from {}: {}", peer, malformed.getMessage());

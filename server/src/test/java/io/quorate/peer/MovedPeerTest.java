@@ -18,6 +18,7 @@ import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.peer.v1.PeerWelcome;
+import io.quorate.replica.api.PeerListener;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.wire.Address;

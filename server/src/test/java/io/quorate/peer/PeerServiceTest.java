@@ -91,7 +91,7 @@ final class PeerServiceTest {
     }
 
     private static PeerFrame hello() {
-        Handshake atN2 = peers(N2, 22, new DataDirStatus.Confirmed()).handshake();
+        Handshake atN2 = peers(N2, 22, new DataDirStatus.Confirmed()).handshake;
         return PeerFrame.newBuilder().setHello(atN2.helloTo(N1)).build();
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.peer;
 
+import io.quorate.replica.api.PeerListener;
+
 /** Stand-ins for tests that need no real peers. */
 public final class TestPeers {
 

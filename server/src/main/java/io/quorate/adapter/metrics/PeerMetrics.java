@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.core.NodeId;
+import io.quorate.replica.api.PeerListener;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.snapshot.SnapshotProgress;
 
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * The metrics of the other members, one set for each. A member's set is removed when it leaves the
  * cluster. Safe to share between threads.
  */
-public final class PeerMetrics {
+public final class PeerMetrics implements PeerListener {
 
     private record OfPeer(Timer roundTrip, Counter sentBytes, Counter dropped) {}
 
@@ -125,19 +126,23 @@ public final class PeerMetrics {
         return progress.bytes() == 0 ? 0 : (double) progress.bytesDone() / progress.bytes();
     }
 
+    @Override
     public void connected(NodeId peer, boolean isConnected) {
         if (isConnected) connected.add(peer);
         else connected.remove(peer);
     }
 
+    @Override
     public void roundTripTook(NodeId peer, long nanos) {
         with(peer, of -> of.roundTrip.record(nanos, TimeUnit.NANOSECONDS));
     }
 
+    @Override
     public void sent(NodeId peer, long bytes) {
         with(peer, of -> of.sentBytes.increment(bytes));
     }
 
+    @Override
     public void dropped(NodeId peer) {
         with(peer, of -> of.dropped.increment());
     }

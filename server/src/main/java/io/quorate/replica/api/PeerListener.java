@@ -1,4 +1,4 @@
-package io.quorate.peer;
+package io.quorate.replica.api;
 
 import io.quorate.core.NodeId;
 
