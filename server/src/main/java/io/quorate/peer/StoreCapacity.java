@@ -32,11 +32,8 @@ public record StoreCapacity(int stores, Hello.Resource limitedBy) {
     /** The error message, with advice, for a member that has no room for another keyspace. */
     public String explain(NodeId member) {
         int keyspaces = stores - 1;
-        String some =
-                " for only "
-                        + keyspaces
-                        + (keyspaces == 1 ? " keyspace" : " keyspaces")
-                        + " outside group 1: raise ";
+        String noun = keyspaces == 1 ? " keyspace" : " keyspaces";
+        String some = " for only " + keyspaces + noun + " outside group 1: raise ";
         String reason =
                 switch (limitedBy) {
                     case OPEN_FILES -> "may open files" + some + "its limit (ulimit -n)";

@@ -23,7 +23,7 @@ public final class DigestCodec {
                     DigestMessage.class,
                     BodyCase.DIGEST,
                     (wire, message) -> wire.setDigest(encode(message)),
-                    wire -> decodeDigest(wire.getDigest()));
+                    wire -> decode(wire.getDigest()));
 
     public static final MessageKind<ReplicaHealth.Report> HEALTH =
             new MessageKind<>(
@@ -77,18 +77,16 @@ public final class DigestCodec {
                 .build();
     }
 
-    private static DigestMessage decodeDigest(io.quorate.peer.v1.DigestMessage digest)
+    private static DigestMessage decode(io.quorate.peer.v1.DigestMessage wire)
             throws MalformedMessage {
-        return new DigestMessage(nonNegative("index", digest.getIndex()), claim(digest));
-    }
-
-    private static Result claim(io.quorate.peer.v1.DigestMessage message) throws MalformedMessage {
-        return switch (message.getSaidCase()) {
-            case COMES -> computed(message.getComes());
-            case DAMAGED ->
-                    message.hasKept()
-                            ? new Result.Corrupt(Optional.of(computed(message.getKept())))
-                            : new Result.Corrupt();
+        long index = nonNegative("index", wire.getIndex());
+        return switch (wire.getSaidCase()) {
+            case COMES -> new DigestMessage(index, computed(wire.getComes()));
+            case DAMAGED -> {
+                Optional<Result.Computed> kept =
+                        wire.hasKept() ? Optional.of(computed(wire.getKept())) : Optional.empty();
+                yield new DigestMessage(index, new Result.Corrupt(kept));
+            }
             case SAID_NOT_SET -> throw new MalformedMessage("a digest's message without a body");
         };
     }

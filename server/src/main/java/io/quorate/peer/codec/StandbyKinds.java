@@ -59,9 +59,8 @@ final class StandbyKinds {
             List<NodeId> receivers = new ArrayList<>();
             for (String name : item.getReceiversList()) receivers.add(node(name));
             PeerMessage message = inner.decode(item.getMessage());
-            items.add(
-                    new Relayed.Item(
-                            new GroupId(item.getMessage().getGroup()), receivers, message));
+            var group = new GroupId(item.getMessage().getGroup());
+            items.add(new Relayed.Item(group, receivers, message));
         }
         return new Relayed(node(wire.getOrigin()), items);
     }

@@ -25,12 +25,7 @@ import io.quorate.peer.WireEntries;
 import io.quorate.peer.v1.LogEntry;
 import io.quorate.peer.v1.PaxosAccept;
 import io.quorate.peer.v1.PaxosAccepted;
-import io.quorate.peer.v1.PaxosPollReply;
-import io.quorate.peer.v1.PaxosPrepare;
-import io.quorate.peer.v1.PaxosPromise;
 import io.quorate.peer.v1.PaxosReadIndexReply;
-import io.quorate.peer.v1.PaxosRefused;
-import io.quorate.peer.v1.PaxosValues;
 import io.quorate.peer.v1.PeerMessage.BodyCase;
 import io.quorate.peer.v1.SlotRun;
 import io.quorate.peer.v1.SlotSpan;
@@ -57,25 +52,23 @@ public final class PaxosCodec {
 
     private static io.quorate.peer.v1.PaxosMessage.Builder toWire(PaxosMessage message) {
         var wire = io.quorate.peer.v1.PaxosMessage.newBuilder();
-        return switch (message) {
+        switch (message) {
             case Poll it -> wire.setPoll(it.attempt());
             case PollReply it ->
-                    wire.setPollReply(
-                            PaxosPollReply.newBuilder()
-                                    .setAttempt(it.attempt())
-                                    .setWilling(it.isWilling())
-                                    .setPromised(it.promised())
-                                    .setLearned(it.learned()));
+                    wire.getPollReplyBuilder()
+                            .setAttempt(it.attempt())
+                            .setWilling(it.isWilling())
+                            .setPromised(it.promised())
+                            .setLearned(it.learned());
             case Prepare it ->
-                    wire.setPrepare(
-                            PaxosPrepare.newBuilder()
-                                    .setRound(it.round())
-                                    .setFrom(it.from())
-                                    .setInherits(it.transferRound()));
+                    wire.getPrepareBuilder()
+                            .setRound(it.round())
+                            .setFrom(it.from())
+                            .setInherits(it.transferRound());
             case Promise it -> {
-                var body = PaxosPromise.newBuilder().setRound(it.round()).setFrom(it.from());
+                var body = wire.getPromiseBuilder().setRound(it.round()).setFrom(it.from());
                 for (VoteRun run : it.runs()) body.addRuns(toWire(run));
-                yield wire.setPromise(body.setLearned(it.learned()).setMore(it.hasMore()));
+                body.setLearned(it.learned()).setMore(it.hasMore());
             }
             case Accept it ->
                     wire.setAccept(
@@ -89,32 +82,24 @@ public final class PaxosCodec {
             case Accepted it -> {
                 var body = PaxosAccepted.newBuilder().setRound(it.round());
                 for (SlotRange range : it.slots()) body.addSlots(toWire(range));
-                yield wire.setAccepted(
-                        body.setLearned(it.learned())
-                                .setKept(it.durableLearned())
-                                .setReadRound(it.readRound())
-                                .setLeaseNanos(it.leaseNanos()));
+                body.setLearned(it.learned()).setKept(it.durableLearned());
+                wire.setAccepted(body.setReadRound(it.readRound()).setLeaseNanos(it.leaseNanos()));
             }
             case Refused it ->
-                    wire.setRefused(
-                            PaxosRefused.newBuilder()
-                                    .setRound(it.round())
-                                    .setPromised(it.promised()));
+                    wire.getRefusedBuilder().setRound(it.round()).setPromised(it.promised());
             case Want it -> wire.setWant(toWire(it.slots()));
             case Values it ->
-                    wire.setValues(
-                            PaxosValues.newBuilder()
-                                    .setLearned(it.learned())
-                                    .setValues(toWire(it.values())));
+                    wire.getValuesBuilder().setLearned(it.learned()).setValues(toWire(it.values()));
             case ReadIndex it -> wire.setReadIndex(it.context());
             case ReadIndexReply it -> {
                 var body = PaxosReadIndexReply.newBuilder().setContext(it.context());
                 it.slot().ifPresent(body::setSlot);
-                yield wire.setReadIndexReply(body);
+                wire.setReadIndexReply(body);
             }
             case TakeOver it -> wire.setTakeOver(it.round());
             case Removed _ -> wire.setRemoved(true);
-        };
+        }
+        return wire;
     }
 
     private static SlotSpan.Builder toWire(SlotRange range) {

@@ -45,30 +45,22 @@ public final class RaftCodec {
 
     private static io.quorate.peer.v1.RaftMessage.Builder encode(RaftMessage message) {
         var wire = io.quorate.peer.v1.RaftMessage.newBuilder();
-        return switch (message) {
+        switch (message) {
             case PreVote(long term, LogId lastLog) ->
-                    wire.setPreVote(
-                            io.quorate.peer.v1.PreVote.newBuilder()
-                                    .setTerm(term)
-                                    .setLastLogTerm(lastLog.term())
-                                    .setLastLogIndex(lastLog.index()));
+                    wire.getPreVoteBuilder()
+                            .setTerm(term)
+                            .setLastLogTerm(lastLog.term())
+                            .setLastLogIndex(lastLog.index());
             case PreVoteReply(long term, boolean voteGranted) ->
-                    wire.setPreVoteReply(
-                            io.quorate.peer.v1.PreVoteReply.newBuilder()
-                                    .setTerm(term)
-                                    .setVoteGranted(voteGranted));
+                    wire.getPreVoteReplyBuilder().setTerm(term).setVoteGranted(voteGranted);
             case RequestVote(long term, LogId lastLog, boolean isTransfer) ->
-                    wire.setRequestVote(
-                            io.quorate.peer.v1.RequestVote.newBuilder()
-                                    .setTerm(term)
-                                    .setHandedOver(isTransfer)
-                                    .setLastLogTerm(lastLog.term())
-                                    .setLastLogIndex(lastLog.index()));
+                    wire.getRequestVoteBuilder()
+                            .setTerm(term)
+                            .setHandedOver(isTransfer)
+                            .setLastLogTerm(lastLog.term())
+                            .setLastLogIndex(lastLog.index());
             case RequestVoteReply(long term, boolean voteGranted) ->
-                    wire.setRequestVoteReply(
-                            io.quorate.peer.v1.RequestVoteReply.newBuilder()
-                                    .setTerm(term)
-                                    .setVoteGranted(voteGranted));
+                    wire.getRequestVoteReplyBuilder().setTerm(term).setVoteGranted(voteGranted);
             case AppendEntries append -> wire.setAppendEntries(encode(append));
             case AppendEntriesReply reply -> wire.setAppendEntriesReply(encode(reply));
             case ReadIndex(long term, long context) ->
@@ -83,11 +75,10 @@ public final class RaftCodec {
                                     .setContext(context)
                                     .setConfirmed(confirmed)
                                     .setIndex(index));
-            case TimeoutNow(long term) ->
-                    wire.setTimeoutNow(io.quorate.peer.v1.TimeoutNow.newBuilder().setTerm(term));
-            case Removed(long term) ->
-                    wire.setRemoved(io.quorate.peer.v1.Removed.newBuilder().setTerm(term));
-        };
+            case TimeoutNow(long term) -> wire.getTimeoutNowBuilder().setTerm(term);
+            case Removed(long term) -> wire.getRemovedBuilder().setTerm(term);
+        }
+        return wire;
     }
 
     private static io.quorate.peer.v1.AppendEntries encode(AppendEntries append) {
@@ -124,8 +115,8 @@ public final class RaftCodec {
             case PRE_VOTE -> {
                 var body = message.getPreVote();
                 long term = term(body.getTerm());
-                yield new PreVote(
-                        term, lastLog(term, body.getLastLogTerm(), body.getLastLogIndex()));
+                LogId last = lastLog(term, body.getLastLogTerm(), body.getLastLogIndex());
+                yield new PreVote(term, last);
             }
             case PRE_VOTE_REPLY -> {
                 var body = message.getPreVoteReply();
