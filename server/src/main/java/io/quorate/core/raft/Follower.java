@@ -97,10 +97,9 @@ final class Follower {
     }
 
     private void reject(NodeId leader, AppendEntries message, LogId agreement) {
+        long term = state.currentTerm();
         long index = message.prevLog().index();
-        var reply =
-                AppendEntriesReply.rejection(
-                        state.currentTerm(), message.round(), index, agreement);
+        var reply = AppendEntriesReply.rejection(term, message.round(), index, agreement);
         state.effects.send(leader, reply);
     }
 

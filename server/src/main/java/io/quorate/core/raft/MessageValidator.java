@@ -26,14 +26,10 @@ final class MessageValidator {
     private MessageValidator() {}
 
     /** Why a peer's message is invalid and must be ignored; empty if it is valid. */
-    static Optional<String> whyMalformed(RaftState state, NodeId from, PeerMessage message) {
-        if (!(message instanceof RaftMessage raft)) return Optional.of("not a message of Raft");
+    static Optional<String> whyMalformed(RaftState state, NodeId from, PeerMessage any) {
+        if (!(any instanceof RaftMessage message)) return Optional.of("not a message of Raft");
         if (from.equals(state.self)) return Optional.of("from this node itself");
-        return whyMalformed(raft, state.currentTerm());
-    }
-
-    /** Why a message is invalid for a server in this term; empty if it is valid. */
-    static Optional<String> whyMalformed(RaftMessage message, long currentTerm) {
+        long currentTerm = state.currentTerm();
         if (message.term() < 0) return Optional.of("term " + message.term());
         if (message.term() - currentTerm > RaftConfig.TERM_JUMP_MAX) {
             return Optional.of("term " + message.term() + " is absurd in term " + currentTerm);

@@ -125,17 +125,13 @@ public final class RaftEngine implements Engine {
             case Input.Applied(long index) -> applied(index);
             case Input.StateDiscarded() -> commitTracker.stateDiscarded();
             case Input.Fetched(long ticket, List<Entry> entries) -> fetched(ticket, entries);
-            case Input.SnapshotEnded(NodeId to, Optional<LogId> base) ->
-                    replication.snapshotEnded(to, base);
-            case Input.SnapshotInstalled(LogId base, Members members) ->
-                    snapshotInstalled(base, members);
-            case Input.NodeIdentified(NodeId node, long incarnation) ->
-                    reconfiguration.nodeIdentified(node, incarnation);
+            case Input.SnapshotEnded it -> replication.snapshotEnded(it.to(), it.base());
+            case Input.SnapshotInstalled it -> snapshotInstalled(it.base(), it.members());
+            case Input.NodeIdentified it ->
+                    reconfiguration.nodeIdentified(it.node(), it.incarnation());
             case Input.ConnectionClosed(NodeId peer) -> connectionClosed(peer);
-            case Input.Reconfigure(long request, TargetMembership target) ->
-                    reconfigure(request, target);
-            case Input.TransferLeadership(long request, Optional<NodeId> to) ->
-                    transfer.begin(request, to);
+            case Input.Reconfigure it -> reconfigure(it.request(), it.target());
+            case Input.TransferLeadership it -> transfer.begin(it.request(), it.to());
             case Input.Unhealthy(var nodes) -> state.unhealthy = nodes;
             case Input.TimeoutSlack _ -> {}
             case Input.Resign() -> resign();
@@ -157,14 +153,14 @@ public final class RaftEngine implements Engine {
     }
 
     private void tick() {
-        reads.tick();
+        reads.forwarded.tick(state.nowNanos());
         transfer.tick();
         if (state.isLeader()) checkLeadership();
         if (!election.isDue()) {
             if (election.isOverdue()) clearSilentLeader();
             return;
         }
-        reads.failForwarded();
+        reads.forwarded.failAll();
         if (election.preVote()) election.campaign();
     }
 
@@ -174,7 +170,7 @@ public final class RaftEngine implements Engine {
      */
     private void clearSilentLeader() {
         if (state.isLeader() || state.leader().isEmpty()) return;
-        reads.failForwarded();
+        reads.forwarded.failAll();
         state.become(Role.FOLLOWER, Optional.empty());
     }
 
@@ -221,13 +217,13 @@ public final class RaftEngine implements Engine {
 
     private void fetched(long ticket, List<Entry> entries) {
         if (commitTracker.fetched(ticket, entries)) return;
-        replication.fetched(ticket, entries, reads.lastRound(), commitTracker.heldByAll());
+        replication.fetched(ticket, entries, reads.rounds.lastRound(), commitTracker.heldByAll());
     }
 
     private void connectionClosed(NodeId peer) {
         replication.connectionClosed(peer);
         if (!state.isLedBy(peer)) return;
-        reads.failForwarded();
+        reads.forwarded.failAll();
         election.campaignSoon("the leader's connection closed");
     }
 
@@ -236,7 +232,7 @@ public final class RaftEngine implements Engine {
             commitTracker.advanceAsLeader(replication);
             if (!transfer.isUnderWay()) reconfiguration.turnEnds();
             reads.beginRound();
-            replication.turnEnds(reads.lastRound(), commitTracker.heldByAll());
+            replication.turnEnds(reads.rounds.lastRound(), commitTracker.heldByAll());
             reads.confirm();
             transfer.sendTimeoutNowWhenDue();
         } else {
@@ -282,7 +278,7 @@ public final class RaftEngine implements Engine {
 
     private void becomeFollower(long term, String who) {
         if (state.isLeader()) stepDown(who + " is in term " + term);
-        reads.failForwarded();
+        reads.forwarded.failAll();
         state.enterTerm(term, Optional.empty());
         election.clearLeader();
         state.become(Role.FOLLOWER, Optional.empty());
@@ -327,7 +323,7 @@ public final class RaftEngine implements Engine {
             case ReadIndex request -> reads.receive(from, request);
             case ReadIndexReply reply -> reads.receive(from, reply);
             case TimeoutNow request -> {
-                if (election.receiveTimeoutNow(from, request.term())) reads.failForwarded();
+                if (election.receiveTimeoutNow(from, request.term())) reads.forwarded.failAll();
             }
             case Removed removed -> {
                 if (state.members().find(from).isPresent()) election.markRemoved(from);

@@ -188,12 +188,10 @@ final class RaftLog {
 
     /** Caps pending writes at an index, so that removed entries never count as durable. */
     private void clampPendingWrites(long index) {
-        var clamped = new ArrayDeque<PendingWrite>(pendingWrites.size());
-        for (PendingWrite write : pendingWrites) {
-            clamped.add(new PendingWrite(write.ticket(), Math.min(write.lastIndex(), index)));
+        for (int left = pendingWrites.size(); left > 0; left--) {
+            PendingWrite write = pendingWrites.removeFirst();
+            pendingWrites.add(new PendingWrite(write.ticket(), Math.min(write.lastIndex(), index)));
         }
-        pendingWrites.clear();
-        pendingWrites.addAll(clamped);
     }
 
     /**

@@ -44,7 +44,7 @@ record RaftView(RaftState state, Reads reads) implements EngineView {
 
     @Override
     public boolean awaitsReadRound(long round) {
-        return reads.awaits(round);
+        return reads.rounds.awaits(round);
     }
 
     /** A copy of the engine's status, which on a leader includes the followers' progress. */

@@ -18,10 +18,13 @@ import java.util.OptionalLong;
  */
 final class Reads {
 
+    final ReadRounds rounds;
+
+    /** The reads forwarded to the leader. They fail once it is unreachable or no longer leads. */
+    final FollowerReads forwarded;
+
     private final RaftState state;
     private final Replication replication;
-    private final ReadRounds rounds;
-    private final FollowerReads forwarded;
     private long termStartIndex;
 
     /** {@code firstContext} seeds ReadIndex request ids. Pass a new random value at each start. */
@@ -68,11 +71,6 @@ final class Reads {
         state.effects.send(leader, new ReadIndex(state.currentTerm(), context));
     }
 
-    /** Fails the forwarded reads, because the leader is unreachable or no longer leads. */
-    void failForwarded() {
-        forwarded.failAll();
-    }
-
     /**
      * Called when this node becomes leader.
      *
@@ -83,19 +81,10 @@ final class Reads {
         termStartIndex = noOpIndex;
     }
 
-    /** The number of the latest ReadIndex heartbeat round, which every AppendEntries carries. */
-    long lastRound() {
-        return rounds.lastRound();
-    }
-
     /** Begins a heartbeat round for waiting reads, once this term's first entry is committed. */
     void beginRound() {
         if (state.commitIndex() >= termStartIndex) rounds.beginRound(state.commitIndex());
         rounds.renewLease();
-    }
-
-    boolean awaits(long round) {
-        return rounds.awaits(round);
     }
 
     void confirm() {
@@ -111,10 +100,6 @@ final class Reads {
     void end() {
         rounds.end();
         rounds.renumber();
-    }
-
-    void tick() {
-        forwarded.tick(state.nowNanos());
     }
 
     /** Sets the alarm to the next read timeout, or to now if a ReadIndex round can start. */
