@@ -220,40 +220,29 @@ public final class PaxosEngine implements Engine {
     private void dispatch(NodeId from, PaxosMessage message) {
         switch (message) {
             case Poll poll -> ballotHandler.receive(from, poll);
-            case PollReply reply -> {
-                proposer.receive(from, reply);
-                catchUp.learnedReported(from, reply.learned());
-            }
+            case PollReply reply -> proposer.receive(from, reply);
             case Prepare prepare -> ballotHandler.receive(from, prepare);
-            case Promise chunk -> {
-                proposer.receive(from, chunk);
-                catchUp.learnedReported(from, chunk.learned());
-            }
-            case Accept accept -> {
-                ballotHandler.receive(from, accept);
-                catchUp.learnedReported(from, accept.learned());
-            }
-            case Accepted response -> {
-                proposer.receive(from, response);
-                catchUp.learnedReported(from, response.learned());
-            }
+            case Promise chunk -> proposer.receive(from, chunk);
+            case Accept accept -> ballotHandler.receive(from, accept);
+            case Accepted response -> proposer.receive(from, response);
             case Refused refused -> proposer.receive(from, refused);
             case Want(SlotRange slots) -> catchUpServer.receive(from, slots);
-            case Values response -> learn(from, response);
+            case Values response -> learn(response);
             case ReadIndex(long readContext) -> requests.readFor(from, readContext);
             case ReadIndexReply reply ->
                     follower.reads.receive(from, reply.context(), reply.slot());
             case TakeOver takeOver -> proposer.receive(from, takeOver);
             case Removed() -> proposer.markRemoved(from);
         }
+        if (message instanceof PaxosMessage.ReportsLearned it)
+            catchUp.learnedReported(from, it.learned());
     }
 
-    private void learn(NodeId from, Values response) {
+    private void learn(Values response) {
         List<Entry> chosen = catchUp.newValues(response);
         if (!chosen.isEmpty()) catchUp.chunkReceived();
         proposer.learns(chosen);
         learner.learnValues(chosen);
         proposer.receive(response);
-        catchUp.learnedReported(from, response.learned());
     }
 }

@@ -29,12 +29,17 @@ public sealed interface PaxosMessage extends PeerMessage {
         return bytes;
     }
 
+    /** A message from which the receiver can tell whether it lags behind the sender. */
+    interface ReportsLearned {
+        long learned();
+    }
+
     /** A pre-vote: asks whether the receiver would promise a ballot. It changes no state. */
     record Poll(long attempt) implements PaxosMessage {}
 
     /** The response to a {@link Poll} (pre-vote). A new ballot must exceed {@code promised}. */
     record PollReply(long attempt, boolean isWilling, long promised, long learned)
-            implements PaxosMessage {}
+            implements PaxosMessage, ReportsLearned {}
 
     /**
      * Phase 1a, for all slots at once.
@@ -53,7 +58,7 @@ public sealed interface PaxosMessage extends PeerMessage {
      * @param hasMore whether the sender has votes beyond the last range
      */
     record Promise(long round, long from, long learned, List<VoteRun> runs, boolean hasMore)
-            implements PaxosMessage {
+            implements PaxosMessage, ReportsLearned {
 
         @Override
         public int bytes() {
@@ -83,7 +88,7 @@ public sealed interface PaxosMessage extends PeerMessage {
             long opening,
             long readRound,
             long durableOnAll)
-            implements PaxosMessage {
+            implements PaxosMessage, ReportsLearned {
 
         @Override
         public int bytes() {
@@ -106,7 +111,7 @@ public sealed interface PaxosMessage extends PeerMessage {
             long durableLearned,
             long readRound,
             long leaseNanos)
-            implements PaxosMessage {
+            implements PaxosMessage, ReportsLearned {
 
         /** The most slot ranges that one response acknowledges. */
         public static final int RANGES_MAX = 64;
@@ -132,7 +137,7 @@ public sealed interface PaxosMessage extends PeerMessage {
      * The response to a {@link Want}: the values of consecutive slots, from the first wanted. Those
      * up to {@code learned} are chosen, and the others only accepted.
      */
-    record Values(long learned, List<Entry> values) implements PaxosMessage {
+    record Values(long learned, List<Entry> values) implements PaxosMessage, ReportsLearned {
 
         @Override
         public int bytes() {
