@@ -4,13 +4,14 @@ import io.quorate.client.core.Endpoint;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The connections to one endpoint, each made at its first use. Owned by the event loop. */
 public final class EndpointLinks {
 
     final Endpoint endpoint;
     private final Links links;
-    private final EndpointName name;
+    private final AtomicBoolean bypassesCache = new AtomicBoolean();
     private final List<Link> all = new ArrayList<>();
     private final List<Link> forWatches = new ArrayList<>();
     private Link calls;
@@ -19,7 +20,6 @@ public final class EndpointLinks {
     EndpointLinks(Links links, Endpoint endpoint) {
         this.links = links;
         this.endpoint = endpoint;
-        this.name = new EndpointName(links);
     }
 
     public Link forCalls(long nowNanos) {
@@ -62,6 +62,7 @@ public final class EndpointLinks {
     }
 
     private Link dial(int windowBytes, long nowNanos) {
+        var name = new EndpointName(links, bypassesCache);
         var link = new Link(links, endpoint, name, windowBytes, nowNanos);
         new ConnectionMonitor(links, link, endpoint.address()).follow();
         all.add(link);

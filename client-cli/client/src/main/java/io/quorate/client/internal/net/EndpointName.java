@@ -5,26 +5,42 @@ import io.quorate.wire.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Resolves one endpoint's host name, for all connections to that endpoint. After an address has
- * failed, all later lookups bypass the JVM's DNS cache, which may still hold that address. Safe to
- * share between threads.
+ * Resolves an endpoint's host name for one channel. After an address has failed, all later lookups
+ * bypass the JVM's DNS cache, which may still hold that address. Safe to share between threads.
  */
 final class EndpointName {
 
     private final Links links;
-    private volatile boolean bypassesCache;
+    private final AtomicBoolean bypassesCache;
+    private volatile List<InetAddress> last = List.of();
 
-    EndpointName(Links links) {
+    /** All channels to one endpoint share {@code bypassesCache}. */
+    EndpointName(Links links, AtomicBoolean bypassesCache) {
         this.links = links;
+        this.bypassesCache = bypassesCache;
     }
 
-    /** The addresses of a name, the best first. May block. */
+    /**
+     * The addresses of a name, the best first, or its last known ones if the lookup fails. If gRPC
+     * saw the error, it would close a healthy connection, or have no address to reconnect to. May
+     * block.
+     */
     List<InetAddress> find(Address name) throws UnknownHostException {
+        try {
+            last = lookUp(name);
+        } catch (UnknownHostException | RuntimeException unknown) {
+            if (last.isEmpty()) throw unknown;
+        }
+        return last;
+    }
+
+    private List<InetAddress> lookUp(Address name) throws UnknownHostException {
         HostNames hostNames = links.settings.hostNames();
         List<InetAddress> found =
-                bypassesCache ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
+                bypassesCache.get() ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
         // Use one IP version only, or a member with both IPv4 and IPv6 would count twice.
         List<String> members =
                 found.stream()
@@ -37,6 +53,6 @@ final class EndpointName {
 
     /** Bypasses DNS caches from now on, because an address of the name has stopped answering. */
     void bypassCache() {
-        bypassesCache = true;
+        bypassesCache.set(true);
     }
 }

@@ -12,8 +12,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Finds the addresses of a host name for gRPC, which asks whenever it has no connection. gRPC's own
@@ -24,30 +24,7 @@ final class GrpcNameResolver extends NameResolver {
     private static final String SCHEME = "quorate";
 
     /** The key under which a channel passes its DNS lookup to gRPC's name resolver. */
-    static final Args.Key<LastKnown> NAMES = Args.Key.create("quorate-names");
-
-    /**
-     * Looks a name up, and returns its last known addresses if the lookup fails. If gRPC saw the
-     * error, it would close a healthy connection, or have no address to reconnect to. Thread-safe.
-     */
-    static final class LastKnown {
-
-        private final EndpointName names;
-        private volatile List<InetAddress> last = List.of();
-
-        LastKnown(EndpointName names) {
-            this.names = names;
-        }
-
-        List<InetAddress> find(Address name) throws UnknownHostException {
-            try {
-                last = names.find(name);
-            } catch (UnknownHostException | RuntimeException unknown) {
-                if (last.isEmpty()) throw unknown;
-            }
-            return last;
-        }
-    }
+    static final Args.Key<EndpointName> NAMES = Args.Key.create("quorate-names");
 
     static {
         NameResolverRegistry.getDefaultRegistry().register(new Provider());
@@ -93,12 +70,10 @@ final class GrpcNameResolver extends NameResolver {
     private void resolve() {
         StatusOr<List<EquivalentAddressGroup>> found;
         try {
-            found =
-                    StatusOr.fromValue(
-                            args.getArg(NAMES).find(name).stream()
-                                    .map(host -> new InetSocketAddress(host, name.port()))
-                                    .map(EquivalentAddressGroup::new)
-                                    .collect(Collectors.toList()));
+            var groups = new ArrayList<EquivalentAddressGroup>();
+            for (InetAddress host : args.getArg(NAMES).find(name))
+                groups.add(new EquivalentAddressGroup(new InetSocketAddress(host, name.port())));
+            found = StatusOr.fromValue(groups);
         } catch (UnknownHostException | RuntimeException unknown) {
             found = StatusOr.fromStatus(Status.UNAVAILABLE.withCause(unknown));
         }

@@ -130,7 +130,7 @@ public final class Link {
         }
         if (address.isSix()) return NettyChannelBuilder.forTarget(address.target(), credentials);
         return NettyChannelBuilder.forTarget(GrpcNameResolver.target(address), credentials)
-                .setNameResolverArg(GrpcNameResolver.NAMES, new GrpcNameResolver.LastKnown(name));
+                .setNameResolverArg(GrpcNameResolver.NAMES, name);
     }
 
     public ManagedChannel channel() {

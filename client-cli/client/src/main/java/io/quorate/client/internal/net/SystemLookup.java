@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * call for that, so this runs {@code getent}, which follows the same rules as the JVM: the hosts
  * file, DNS and its search domains.
  */
-final class SystemLookup {
+record SystemLookup(Path program) {
 
     static final SystemLookup GETENT = new SystemLookup(Path.of("/usr/bin/getent"));
 
@@ -28,12 +28,6 @@ final class SystemLookup {
     /** Matches the STREAM lines of getent, which prints each address once per socket type. */
     private static final Pattern LINE =
             Pattern.compile("(?m)^([0-9.]+|[0-9a-f]*:[0-9a-f:.]+) +STREAM");
-
-    private final Path program;
-
-    SystemLookup(Path program) {
-        this.program = program;
-    }
 
     /** The addresses, the best first. None if the system knows none, is slow or cannot be asked. */
     List<InetAddress> find(String host) {
