@@ -132,11 +132,8 @@ record CallFactory(
     RoutedCall<RangeCall> pages(RangeRequest request, RangeCall.Sink sink) {
         Function<GroupLeg, RangeCall> maker =
                 leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink);
-        return lookedUp(
-                RoutingMode.GUESSED,
-                Optional.empty(),
-                maker,
-                why -> sink.failed(KvException.of(why)));
+        Consumer<Failure> failed = why -> sink.failed(KvException.of(why));
+        return lookedUp(RoutingMode.GUESSED, Optional.empty(), maker, failed);
     }
 
     private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
@@ -234,15 +231,11 @@ record CallFactory(
             String address, MethodDescriptor<Q, R> method, Q request, ResponseHandler<R> caller) {
         String id = options.member();
         Function<GroupLeg, LoopTask> maker =
-                leg ->
-                        new MemberRequest<>(
-                                leg.group(),
-                                leg.deadlineNanos(),
-                                id,
-                                address,
-                                method,
-                                request,
-                                caller);
+                leg -> {
+                    long deadline = leg.deadlineNanos();
+                    return new MemberRequest<>(
+                            leg.group(), deadline, id, address, method, request, caller);
+                };
         return lookedUp(RoutingMode.KNOWN, Optional.empty(), maker, caller::failed);
     }
 

@@ -50,21 +50,16 @@ final class LeaseKeepAlive {
 
     /** Grants a new lease. */
     static CompletableFuture<LeaseKeepAlive> granted(KvClient client, Duration ttl) {
-        return granted(client, ttl, new SplittableRandom());
+        return granted(client, ttl, new SplittableRandom(), DRAWS_MAX);
     }
 
     /**
      * Grants a lease with an unused id. If a lease with the drawn id exists, it may come from an
      * earlier attempt whose response was lost. But it may also belong to another process: a cloned
      * process draws the same ids as its twin. So the client leaves that lease alone and draws
-     * another id.
+     * another id, at most {@code draws} ids in all.
      */
     static CompletableFuture<LeaseKeepAlive> granted(
-            KvClient client, Duration ttl, RandomGenerator random) {
-        return granted(client, ttl, random, DRAWS_MAX);
-    }
-
-    private static CompletableFuture<LeaseKeepAlive> granted(
             KvClient client, Duration ttl, RandomGenerator random, int draws) {
         long id = random.nextLong(1, Limits.OWN_LEASE_MIN);
         long sentNanos = SuspendAwareClock.TIME.nanos();

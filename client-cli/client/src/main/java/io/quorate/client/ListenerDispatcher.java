@@ -43,14 +43,10 @@ final class ListenerDispatcher {
         } catch (RuntimeException | Error thrown) {
             Log.warn("A listener threw an exception, so it gets no more calls", thrown);
             stop.run();
-            finish(failure(thrown));
+            KvException why = KvException.notDone(Reason.CANCELLED, "the listener threw " + thrown);
+            why.initCause(thrown);
+            finish(why);
         }
-    }
-
-    private static KvException failure(Throwable thrown) {
-        KvException why = KvException.notDone(Reason.CANCELLED, "the listener threw " + thrown);
-        why.initCause(thrown);
-        return why;
     }
 
     private void finish(KvException why) {

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Failure;
 import io.quorate.client.core.Input;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
@@ -28,6 +29,7 @@ import io.quorate.v1.WatchResponse;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -89,11 +91,8 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         WatchRequest request = Requests.watch(client.options().context(), query);
         Function<GroupLeg, WatchCall> maker =
                 leg -> new WatchCall(leg, query, request, sink, existedAt);
-        return client.calls.lookedUp(
-                RoutingMode.GUESSED,
-                Optional.empty(),
-                maker,
-                why -> sink.ended(KvException.of(why)));
+        Consumer<Failure> failed = why -> sink.ended(KvException.of(why));
+        return client.calls.lookedUp(RoutingMode.GUESSED, Optional.empty(), maker, failed);
     }
 
     private WatchCall(
@@ -250,9 +249,8 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             if (message.getKeyspaceCreatedRevision() > existedAt) {
                 stream = Optional.empty();
                 Link.cancel(call);
-                step(
-                        new WatchInput.Refused<>(
-                                Reason.KEYSPACE_NOT_FOUND, "the keyspace was deleted"));
+                String why = "the keyspace was deleted";
+                step(new WatchInput.Refused<>(Reason.KEYSPACE_NOT_FOUND, why));
                 return;
             }
             existedAt = Math.min(existedAt, message.getHeader().getRevision());

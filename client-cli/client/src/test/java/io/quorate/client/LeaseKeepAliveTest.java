@@ -35,10 +35,10 @@ final class LeaseKeepAliveTest extends ClientCases {
     void twoProcessesThatDrawTheSameHaveALeaseEach() {
         KvClient client = client();
         LeaseKeepAlive one =
-                client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5)));
+                client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5), 2));
         cluster.member(1).script(Behaviour.refuse(ErrorReason.LEASE_EXISTS));
         LeaseKeepAlive twin =
-                client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5)));
+                client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5), 2));
         assertNotEquals(one.id(), twin.id());
     }
 
@@ -49,14 +49,7 @@ final class LeaseKeepAliveTest extends ClientCases {
                 .script(
                         Collections.nCopies(8, Behaviour.refuse(ErrorReason.LEASE_EXISTS))
                                 .toArray(Behaviour[]::new));
-        var failed =
-                assertThrows(
-                        NotDoneException.class,
-                        () ->
-                                client.await(
-                                        () ->
-                                                LeaseKeepAlive.granted(
-                                                        client, TTL, new SplittableRandom(1))));
+        var failed = assertThrows(NotDoneException.class, () -> granted(client, TTL));
         assertEquals(Reason.LEASE_EXISTS, failed.reason());
     }
 

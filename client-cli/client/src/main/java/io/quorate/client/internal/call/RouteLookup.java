@@ -86,11 +86,9 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
 
     @Override
     protected void succeeded() {
-        var route =
-                KeyspaceRoute.newBuilder()
-                        .setGroup(response.getKeyspace().getGroup())
-                        .setQuorum(response.getKeyspace().hasRing());
-        found.accept(core.routes.groupOf(route.build()));
+        var keyspace = response.getKeyspace();
+        var route = KeyspaceRoute.newBuilder().setGroup(keyspace.getGroup());
+        found.accept(core.routes.groupOf(route.setQuorum(keyspace.hasRing()).build()));
     }
 
     /**

@@ -65,11 +65,9 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> told, Metadata headers) {
         listener = told;
-        guard(
-                () -> {
-                    intercepted = intercept.apply(new Behind());
-                    intercepted.start(new UntilOver(), headers);
-                });
+        Channel wire = ClientInterceptors.intercept(channel, new Behind());
+        guard(() -> intercepted = intercept.apply(wire));
+        guard(() -> intercepted.start(new UntilOver(), headers));
     }
 
     @Override
@@ -142,17 +140,13 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /** The underlying channel, which the user's interceptors wrap. */
-    private final class Behind extends Channel {
+    /** Runs after the user's interceptors, and so sees the call that goes on the wire. */
+    private final class Behind implements ClientInterceptor {
 
         @Override
-        public String authority() {
-            return channel.authority();
-        }
-
-        @Override
-        public <A, B> ClientCall<A, B> newCall(MethodDescriptor<A, B> method, CallOptions options) {
-            return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
+        public <A, B> ClientCall<A, B> interceptCall(
+                MethodDescriptor<A, B> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
                 @Override
                 public void start(Listener<B> theirs, Metadata headers) {
                     onWire = Optional.of(this);
