@@ -30,16 +30,21 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ClusterChanges {
 
+    private enum Mode {
+        CHECKED,
+        FORCED
+    }
+
     private final KvClient client;
     private final boolean isForced;
 
     ClusterChanges(KvClient client) {
-        this(client, false);
+        this(client, Mode.CHECKED);
     }
 
-    private ClusterChanges(KvClient client, boolean isForced) {
+    private ClusterChanges(KvClient client, Mode mode) {
         this.client = client;
-        this.isForced = isForced;
+        this.isForced = mode == Mode.FORCED;
     }
 
     /** Says what a change, or the stop of a member, would do to each keyspace. */
@@ -53,7 +58,7 @@ public final class ClusterChanges {
      * {@code WOULD_LOSE_QUORUM}.
      */
     public ClusterChanges forced() {
-        return new ClusterChanges(client, true);
+        return new ClusterChanges(client, Mode.FORCED);
     }
 
     /** Adds voters, given each new id and the host:port where its peers reach it. */
