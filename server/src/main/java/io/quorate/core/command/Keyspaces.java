@@ -27,9 +27,19 @@ public final class Keyspaces {
         if (name.isEmpty()) return Optional.of("the keyspace's name is empty");
         if (name.length() > NAME_MAX)
             return Limits.whyTooLong("the keyspace's name", name.length(), "characters", NAME_MAX);
-        if (name.matches("[a-z0-9][a-z0-9._-]*")) return Optional.empty();
-        return Optional.of(
-                "a keyspace's name consists of a-z, 0-9, '.', '_' and '-', and begins with"
-                        + " a letter or a digit");
+        for (int i = 0; i < name.length(); i++) {
+            char at = name.charAt(i);
+            boolean isValid = isLetterOrDigit(at) || i > 0 && (at == '.' || at == '_' || at == '-');
+            if (!isValid) {
+                return Optional.of(
+                        "a keyspace's name consists of a-z, 0-9, '.', '_' and '-', and begins with"
+                                + " a letter or a digit");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isLetterOrDigit(char at) {
+        return at >= 'a' && at <= 'z' || at >= '0' && at <= '9';
     }
 }
