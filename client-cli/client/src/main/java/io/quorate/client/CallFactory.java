@@ -345,8 +345,16 @@ record CallFactory(
             Function<GroupLeg, C> maker,
             Consumer<Failure> failed) {
         long deadline = System.nanoTime() + options.timeoutNanos();
+        Function<GroupLeg, C> guarded =
+                leg -> {
+                    try {
+                        return maker.apply(leg);
+                    } catch (KvException invalid) {
+                        throw new NotSentException(invalid.reason(), invalid.facts());
+                    }
+                };
         return new RoutedCall<>(
-                core, options.keyspace(), options.group(), deadline, mode, with, maker, failed);
+                core, options.keyspace(), options.group(), deadline, mode, with, guarded, failed);
     }
 
     private CallKind readKind() {
