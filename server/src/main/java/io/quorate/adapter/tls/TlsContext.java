@@ -59,7 +59,6 @@ record TlsContext(
         List<X509Certificate> chain = file.certificates();
         PrivateKey key = files.key().privateKey(file);
         Optional<ChainVerifier> verifier = verifier(files);
-
         try {
             TrustedCas.requireCurrent(chain.getFirst());
             if (verifier.isPresent()) {

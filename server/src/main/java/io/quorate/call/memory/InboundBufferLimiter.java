@@ -32,7 +32,6 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
     private long checkedNanos = System.nanoTime();
 
     public InboundBufferLimiter(RequestStreams streams, ResponseBudget budget, Executor loop) {
-
         this.streams = streams;
         this.loop = loop;
         this.budget = budget;
