@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The container format of a backup file, specified in {@code docs/operators/snapshots.md}. A header
@@ -83,37 +82,39 @@ public final class BackupFrame {
         writeWithHash(out, new byte[0]);
     }
 
-    /**
-     * How a program words the faults of a backup file, each as a clause such as "it is cut short".
-     *
-     * @param unknownVersion a format that takes the version
-     * @param badLength a format that takes what has the invalid length, and that length
-     */
-    public record Wording(
-            String notABackup, String unknownVersion, String badLength, String extraBytes) {}
+    /** Creates the exceptions for an invalid backup file. kvd and kvctl word them differently. */
+    public interface Errors {
+
+        /** The exception for a corrupt file. The reason is a clause such as "it is cut short". */
+        IOException corrupt(String why);
+
+        IOException notABackup();
+
+        IOException unknownVersion(int version);
+
+        /** The error for an invalid length of a manifest or of the backup's list of groups. */
+        IOException badLength(String what, int length);
+
+        IOException extraBytes();
+    }
 
     /** Reads a backup once, from its beginning to its end. It does not close the stream. */
     public static final class Reader {
 
         private final InputStream in;
-        private final Wording wording;
-        private final Function<String, IOException> invalid;
+        private final Errors errors;
         private final Optional<byte[]> groupList;
 
-        /** Reads the header. {@code invalid} makes the exception for a fault of the file. */
-        public Reader(InputStream in, Wording wording, Function<String, IOException> invalid)
-                throws IOException {
+        public Reader(InputStream in, Errors errors) throws IOException {
             this.in = in;
-            this.wording = wording;
-            this.invalid = invalid;
-            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC))
-                throw invalid.apply(wording.notABackup);
+            this.errors = errors;
+            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) throw errors.notABackup();
             int version = readInt();
             this.groupList =
                     switch (version) {
                         case VERSION_ONE_GROUP -> Optional.empty();
                         case VERSION_GROUPS -> Optional.of(readWithHash("list of groups"));
-                        default -> throw invalid.apply(wording.unknownVersion.formatted(version));
+                        default -> throw errors.unknownVersion(version);
                     };
         }
 
@@ -139,12 +140,12 @@ public final class BackupFrame {
 
         /** Reads exactly {@code length} bytes of this part's files. The caller verifies them. */
         public void readContent(byte[] into, int length) throws IOException {
-            if (in.readNBytes(into, 0, length) < length) throw invalid.apply("it is cut short");
+            if (in.readNBytes(into, 0, length) < length) throw errors.corrupt("it is cut short");
         }
 
         /** Checks that nothing follows the last part. */
         public void requireEnd() throws IOException {
-            if (in.read() >= 0) throw invalid.apply(wording.extraBytes);
+            if (in.read() >= 0) throw errors.extraBytes();
         }
 
         private int readInt() throws IOException {
@@ -155,11 +156,10 @@ public final class BackupFrame {
 
         private byte[] readWithHash(String what) throws IOException {
             int length = readInt();
-            if (length < 0 || length > HASHED_BYTES_MAX)
-                throw invalid.apply(wording.badLength.formatted(what, length));
+            if (length < 0 || length > HASHED_BYTES_MAX) throw errors.badLength(what, length);
             byte[] bytes = in.readNBytes(length);
             if (!Arrays.equals(sha256().digest(bytes), in.readNBytes(HASH_BYTES))) {
-                throw invalid.apply("its " + what + " is damaged");
+                throw errors.corrupt("its " + what + " is damaged");
             }
             return bytes;
         }

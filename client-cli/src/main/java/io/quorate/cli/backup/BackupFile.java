@@ -19,14 +19,35 @@ final class BackupFile {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
-    private static final BackupFrame.Wording WORDING =
-            new BackupFrame.Wording(
-                    "this is not a snapshot",
-                    "it has the unknown version %s",
-                    "its %s cannot have %s bytes",
-                    "it has extra data after its end");
-
     private BackupFile() {}
+
+    private static final class Errors implements BackupFrame.Errors {
+
+        @Override
+        public IOException corrupt(String why) {
+            return new CorruptException(why);
+        }
+
+        @Override
+        public IOException notABackup() {
+            return corrupt("this is not a snapshot");
+        }
+
+        @Override
+        public IOException unknownVersion(int version) {
+            return corrupt("it has the unknown version " + version);
+        }
+
+        @Override
+        public IOException badLength(String what, int length) {
+            return corrupt("its " + what + " cannot have " + length + " bytes");
+        }
+
+        @Override
+        public IOException extraBytes() {
+            return corrupt("it has extra data after its end");
+        }
+    }
 
     /**
      * Reads and checks the whole file, and returns the snapshots by group.
@@ -34,7 +55,7 @@ final class BackupFile {
      * @throws CorruptException if the file differs from what was saved
      */
     static SortedMap<Integer, SavedSnapshot> check(InputStream in) throws IOException {
-        var from = new BackupFrame.Reader(in, WORDING, CorruptException::new);
+        var from = new BackupFrame.Reader(in, new Errors());
         List<Integer> groups = new ArrayList<>(List.of(Groups.FIRST));
         groups.addAll(from.otherGroups());
         var snapshots = new TreeMap<Integer, SavedSnapshot>();

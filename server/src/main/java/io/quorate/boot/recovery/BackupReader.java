@@ -34,13 +34,36 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    private static final BackupFrame.Wording WORDING =
-            new BackupFrame.Wording(
-                    "it is no snapshot",
-                    "it has version %s, and this kvd reads up to version "
-                            + BackupFrame.VERSION_GROUPS,
-                    "its %s has %s bytes",
-                    "it has extra bytes at its end");
+    private record Errors(Path file) implements BackupFrame.Errors {
+
+        @Override
+        public IOException corrupt(String why) {
+            return new InvalidBackupException(file, why);
+        }
+
+        @Override
+        public IOException notABackup() {
+            return corrupt("it is no snapshot");
+        }
+
+        @Override
+        public IOException unknownVersion(int version) {
+            String why =
+                    "it has version %s, and this kvd reads up to version %s"
+                            .formatted(version, BackupFrame.VERSION_GROUPS);
+            return corrupt(why);
+        }
+
+        @Override
+        public IOException badLength(String what, int length) {
+            return corrupt("its " + what + " has " + length + " bytes");
+        }
+
+        @Override
+        public IOException extraBytes() {
+            return corrupt("it has extra bytes at its end");
+        }
+    }
 
     private static final int CHUNK_BYTES = 1 << 20;
 
@@ -53,8 +76,7 @@ final class BackupReader implements AutoCloseable {
     private BackupReader(Path file, InputStream in) throws IOException {
         this.file = file;
         this.in = in;
-        this.frame =
-                new BackupFrame.Reader(in, WORDING, why -> new InvalidBackupException(file, why));
+        this.frame = new BackupFrame.Reader(in, new Errors(file));
         this.first = decode(Bytes.wrap(frame.readManifest()));
         this.name = frame.name().map(Bytes::wrap).orElse(first.id());
     }
