@@ -154,6 +154,8 @@ class EtcdOutageIT {
         cluster.startAll();
 
         assertTrue(watched.join().matches("|.*user name is empty.*"), watched::join);
+        // Closing the cluster would read the nodes' metrics, which now need a user.
+        KvdNode.killAtOnce(cluster.nodes());
     }
 
     /** The first line of the answer; empty if it came after the outage had lasted too long. */
