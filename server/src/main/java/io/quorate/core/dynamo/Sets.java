@@ -24,8 +24,11 @@ final class Sets {
     static final RingReply.Refused FULL =
             new RingReply.Refused(
                     RingReply.Reason.TOO_LARGE,
-                    "a set has at most %s elements, of %s bytes together"
-                            .formatted(ELEMENTS_MAX, BYTES_MAX));
+                    "a set has at most "
+                            + ELEMENTS_MAX
+                            + " elements, of "
+                            + BYTES_MAX
+                            + " bytes together");
 
     private Sets() {}
 
