@@ -19,6 +19,12 @@ import java.util.Optional;
  */
 final class RocksView implements StoreView {
 
+    /**
+     * An unverified read must not fill the block cache, because all other reads trust the blocks
+     * there. So every Nth one is verified after all, and caches the blocks that the others need.
+     */
+    private static final int GETS_PER_CACHE_FILL = 16;
+
     final RocksDB db;
     final CloseGuard guard;
     final ReadOptions readOptions;
@@ -26,6 +32,7 @@ final class RocksView implements StoreView {
     private final Snapshot snapshot;
     private final ReadOptions unverifiedOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();
+    private int unverifiedGets;
     private boolean released;
 
     /** A view of the current state. The caller must hold the close guard. */
@@ -35,7 +42,8 @@ final class RocksView implements StoreView {
         this.guard = guard;
         this.snapshot = db.getSnapshot();
         this.readOptions = new ReadOptions().setSnapshot(snapshot);
-        this.unverifiedOptions = new ReadOptions(readOptions).setVerifyChecksums(false);
+        this.unverifiedOptions = new ReadOptions(readOptions);
+        unverifiedOptions.setVerifyChecksums(false).setFillCache(false);
     }
 
     @Override
@@ -47,7 +55,8 @@ final class RocksView implements StoreView {
     @Override
     public Optional<Bytes> getUnverified(ColumnFamily family, Bytes key) {
         requireOpen();
-        return store.get(family, key, unverifiedOptions);
+        boolean fills = ++unverifiedGets % GETS_PER_CACHE_FILL == 0;
+        return store.get(family, key, fills ? readOptions : unverifiedOptions);
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreStats;
+import io.quorate.core.store.StoreView;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -229,13 +230,30 @@ final class BlobFilesTest {
         var state = new KeyValueMachine(store);
         var raise = new Command.RaiseVersion(ClusterVersion.WITH_SEPARATE_VALUES);
         var put = new Command.Put(Keyspaces.DEFAULT, key(1), value(1));
-        state.apply(List.of(Entry.command(1, 1, CommandCodec.encode(raise)))).orElseThrow();
-        state.apply(List.of(Entry.command(1, 2, CommandCodec.encode(put)))).orElseThrow();
+        var first = Entry.command(1, 1, CommandCodec.encode(raise));
+        var second = Entry.command(1, 2, CommandCodec.encode(put));
+        assertTrue(state.apply(List.of(first)).isPresent());
+        assertTrue(state.apply(List.of(second)).isPresent());
         store.flush();
         assertEquals(value(1), firstValueOfRange());
 
         flipBitInBlobFile();
         assertThrows(InvariantViolation.class, this::firstValueOfRange);
+    }
+
+    @Test
+    void anUnverifiedReadHidesNoCorruptBlockFromLaterReads() throws IOException {
+        store.flush();
+        store.addValues();
+        write(batch -> Stream.of(1, 2, 3).forEach(i -> batch.put(VALUES, key(i), value(i))));
+        store.flush();
+        // The bit is in the second row of the index, which a read of the first does not reach.
+        flipBit(files(".sst").getLast(), 36);
+
+        try (StoreView view = store.view()) {
+            assertEquals(Optional.of(value(1)), view.getUnverified(VALUES, key(1)));
+            assertThrows(InvariantViolation.class, () -> view.get(VALUES, key(1)));
+        }
     }
 
     private Bytes firstValueOfRange() {
@@ -246,10 +264,14 @@ final class BlobFilesTest {
     }
 
     private void flipBitInBlobFile() throws IOException {
-        store.close();
         Path file = files(".blob").getLast();
+        flipBit(file, (int) Files.size(file) / 2 + 100);
+    }
+
+    private void flipBit(Path file, int offset) throws IOException {
+        store.close();
         byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length / 2 + 100] ^= 1;
+        bytes[offset] ^= 1;
         Files.write(file, bytes);
         open();
     }
