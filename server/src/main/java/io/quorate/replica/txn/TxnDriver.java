@@ -415,9 +415,7 @@ public final class TxnDriver {
                 group.ended.add(name);
             }
 
-            /**
-             * Always true, except for a prepare step whose transaction is already decided or gone.
-             */
+            // Always true, except for a prepare step whose transaction is already decided or gone.
             @Override
             public boolean mayPropose() {
                 return name.kind() != Command.Prepare.class
