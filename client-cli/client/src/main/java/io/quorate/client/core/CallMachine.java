@@ -323,15 +323,16 @@ public final class CallMachine {
     /**
      * Updates the call's failure reason after an attempt got no response. The reason is UNREACHABLE
      * only if no attempt reached a member. If a member rejected an earlier attempt, that rejection
-     * stays the reason, unless the call has since followed the member's redirect or signed in.
+     * stays the reason. A redirect or a demand to sign in does not, once the call has obeyed it, or
+     * has lost the connection to the member that sent it.
      */
     private void noteSilence(Sent sent, Reason silence) {
-        hasConnected |= sent == Sent.MAYBE;
-        boolean isObeyed =
-                sent == Sent.MAYBE
-                        && (lastReason == Reason.NOT_LEADER
-                                || lastReason == Reason.UNAUTHENTICATED);
-        if (!serverResponded || isObeyed) lastReason = hasConnected ? silence : Reason.UNREACHABLE;
+        boolean wasReached = sent == Sent.MAYBE || errors.hasRefused(target);
+        hasConnected |= wasReached;
+        boolean isObeyable =
+                lastReason == Reason.NOT_LEADER || lastReason == Reason.UNAUTHENTICATED;
+        if (!serverResponded || (isObeyable && wasReached))
+            lastReason = hasConnected ? silence : Reason.UNREACHABLE;
     }
 
     private List<Effect> elapsed(long now, Sent sent) {

@@ -18,6 +18,10 @@ final class EndpointErrors {
         note(endpoint, message);
     }
 
+    boolean hasRefused(Endpoint endpoint) {
+        return refusals.containsKey(endpoint.address());
+    }
+
     /** Records that a member did not respond, keeping any earlier rejection from it. */
     void silent(Endpoint endpoint, String what) {
         String said = refusals.getOrDefault(endpoint.address(), "");

@@ -74,6 +74,20 @@ final class CallDeadlineTest extends CallCases {
     }
 
     @Test
+    void aRedirectIsNotTheCauseIfTheMemberThatWouldForwardTheCallIsLost() {
+        var balanced = new Routing(List.of("a:1"), new SplittableRandom(3));
+        var put = new CallMachine(balanced, CallKind.WRITE, DEADLINE);
+        put.step(0, STARTED);
+        assertEquals(send(1, "inside:1"), put.step(1, notLeader("n2", "inside:1")));
+        long later = 2 + pause(put.step(2, REFUSED_CONNECTION));
+        assertEquals(Reason.NOT_LEADER, put.failureSoFar().reason());
+
+        assertEquals(TO_A, put.step(later, UNCONNECTED));
+        put.step(later, REFUSED_CONNECTION);
+        assertEquals(Reason.CONNECTION_LOST, put.failureSoFar().reason());
+    }
+
+    @Test
     void aRefusalThatTheCallHasObeyedIsNotTheCauseOfItsTimeout() {
         for (Input refusal : List.of(notLeader("n2", "b:1"), refused(Reason.UNAUTHENTICATED))) {
             var get = callToOneEndpoint(CallKind.LINEARIZABLE_READ);
