@@ -39,8 +39,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
-    /** The stream delays get operations while this many bytes of results await the client. */
-    private static final int RESULT_BYTES_MAX = 4 << 20;
+    /**
+     * The stream delays get operations while this many bytes of results await the client. It is
+     * small, because the pipelines of other groups may share the gRPC stream, and wait behind them.
+     */
+    private static final int RESULT_BYTES_MAX = 512 << 10;
 
     /** How many operations with large results may be in flight at once. */
     private static final int LARGE_MAX = 16;

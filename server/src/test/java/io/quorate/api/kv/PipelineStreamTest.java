@@ -295,7 +295,7 @@ final class PipelineStreamTest {
         client.sends(gets);
         client.sends(put("behind", "1"), get("behind"));
         goOn();
-        assertEquals(1 + 4, client.results().size(), "four MiB and no more");
+        assertEquals(1 + 1, client.results().size(), "other pipelines would wait behind more");
         assertFalse(client.isMoreRequested());
         assertEquals(1, state.revision(), "a write waits for the reads before it");
 
