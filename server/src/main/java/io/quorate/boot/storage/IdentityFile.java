@@ -108,7 +108,7 @@ public record IdentityFile(
                                     + " directory. For members with new addresses, leave both as"
                                     + " they were, and add --moved-to. A node that began alone"
                                     + " without the list needs --initial-cluster"
-                                    + " %s=FIRST-PEER-ADDRESS")
+                                    + " %s=FIRST-PEER-ADDRESS, and one that joined needs --join")
                             .formatted(clusterId, cluster, self);
             throw new DataDirectoryException(directory, why);
         }
