@@ -23,7 +23,7 @@ final class RocksView implements StoreView {
      * An unverified read must not fill the block cache, because all other reads trust the blocks
      * there. So every Nth one is verified after all, and caches the blocks that the others need.
      */
-    private static final int GETS_PER_CACHE_FILL = 16;
+    private static final int GETS_PER_VERIFIED_GET = 16;
 
     final RocksDB db;
     final CloseGuard guard;
@@ -55,7 +55,7 @@ final class RocksView implements StoreView {
     @Override
     public Optional<Bytes> getUnverified(ColumnFamily family, Bytes key) {
         requireOpen();
-        boolean fills = ++unverifiedGets % GETS_PER_CACHE_FILL == 0;
+        boolean fills = ++unverifiedGets % GETS_PER_VERIFIED_GET == 0;
         return store.get(family, key, fills ? readOptions : unverifiedOptions);
     }
 

@@ -110,8 +110,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
 
     /**
      * Whether a refused watch should wait for an election and open again. A member needs a leader
-     * to confirm the caller's rights. etcd's Go client gives a watch up for good after "no leader",
-     * so a short election must not cause that error. The client resumes after other errors.
+     * to confirm the caller's rights. etcd's Go client never reopens a watch after "no leader", so
+     * a short election must not cause that error. The client resumes after other errors.
      */
     private boolean waitsForElection(ErrorDetail refusal) {
         return !isCreated

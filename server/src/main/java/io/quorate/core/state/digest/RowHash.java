@@ -29,7 +29,8 @@ final class RowHash {
     /** The largest scratch buffer kept between calls. It is small because each group has one. */
     private static final int RETAINED_BYTES_MAX = 128 << 10;
 
-    private byte[] scratch = new byte[USUAL_BYTES];
+    /** Empty until the first row, because most range reads hash none. */
+    private byte[] scratch = new byte[0];
 
     /** Hashes a row whose value comes in two parts. Where the value is split does not matter. */
     Digest of(ColumnFamily family, Bytes key, Bytes first, Bytes second) {
