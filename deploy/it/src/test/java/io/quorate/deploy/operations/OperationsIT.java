@@ -6,6 +6,7 @@ import io.quorate.client.KvException;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.SmallDisk;
 import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.harness.WithTls;
 
 import org.junit.jupiter.api.AfterAll;
@@ -25,8 +26,12 @@ import java.util.stream.LongStream;
 
 /**
  * Every kind of keyspace survives what operators do. docs/internals/testing.md has the properties.
+ *
+ * <p>A switchover has seven members or more, which take the whole machine. Beside other tests they
+ * lose their leaders for seconds, and calls fail for causes that no step explains.
  */
 @WithTls
+@RunsAlone
 class OperationsIT {
 
     private static final long FIRST_SEED = Long.getLong("quorate.seed", 1);
