@@ -250,9 +250,11 @@ final class Cluster implements AutoCloseable {
         return pids().stream().map(ProcessStats::cpu).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** The part of {@link #cpu} that the JIT compilers have taken. */
-    Duration compilerCpu() {
-        return pids().stream().map(ProcessStats::compilerCpu).reduce(Duration.ZERO, Duration::plus);
+    /** The part of {@link #cpu} that the threads with matching names have taken. */
+    Duration threadCpu(String names) {
+        return pids().stream()
+                .map(pid -> ProcessStats.threadCpu(pid, names))
+                .reduce(Duration.ZERO, Duration::plus);
     }
 
     /** The bytes that the average node has written to its disk. */

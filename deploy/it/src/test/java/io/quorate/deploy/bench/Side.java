@@ -17,12 +17,25 @@ record Side(Cluster cluster, Program load) {
 
     /** The processor time that a side has taken up to a moment, and what a node has written. */
     record Usage(
-            long atNanos, Duration nodes, Duration compilers, Duration client, long writtenBytes) {
+            long atNanos,
+            Duration nodes,
+            Duration compilers,
+            Duration compactions,
+            Duration client,
+            long writtenBytes) {
 
         /** The share of the nodes' time since {@code before} that their JIT compilers took. */
         double compilerPercentSince(Usage before) {
-            long all = nodes.minus(before.nodes).toMillis();
-            return 100.0 * compilers.minus(before.compilers).toMillis() / Math.max(1, all);
+            return percentSince(before, compilers.minus(before.compilers));
+        }
+
+        /** The same for RocksDB's compactions. */
+        double compactionPercentSince(Usage before) {
+            return percentSince(before, compactions.minus(before.compactions));
+        }
+
+        private double percentSince(Usage before, Duration part) {
+            return 100.0 * part.toMillis() / Math.max(1, nodes.minus(before.nodes).toMillis());
         }
     }
 
@@ -30,7 +43,8 @@ record Side(Cluster cluster, Program load) {
         return new Usage(
                 System.nanoTime(),
                 cluster.cpu(),
-                cluster.compilerCpu(),
+                cluster.threadCpu("C[12] Compiler.*"),
+                cluster.threadCpu("rocksdb:low"),
                 ProcessStats.cpu(load.process().pid()),
                 cluster.writtenBytes());
     }

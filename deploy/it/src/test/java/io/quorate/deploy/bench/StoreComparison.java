@@ -27,7 +27,8 @@ import java.util.stream.IntStream;
                 median and the range of the rounds, and the ratio of the first store to each.
 
                 Before each load is measured, all stores run it for the same time: until the JIT
-                compilers of each take under 5 percent of its nodes' processor time.
+                compilers of each take under 5 percent of its nodes' processor time. Reads also
+                wait until RocksDB's compactions after earlier puts take as little.
 
                 Stores:
                   quorate     the Java client as it comes, which batches under load
@@ -65,8 +66,8 @@ final class StoreComparison extends Scenario {
     /** The table of the new clusters shows so many steps. */
     private static final int STEPS_SHOWN = 12;
 
-    /** Nodes are warm if their compilers took less than this share in the last two steps. */
-    private static final int COMPILER_PERCENT_MAX = 5;
+    /** Nodes are warm if background work took less than this share in the last two steps. */
+    private static final int BACKGROUND_PERCENT_MAX = 5;
 
     @Parameters(paramLabel = "STORE", arity = "1..*", description = "The stores.")
     List<Participant.Choice> stores;
@@ -139,8 +140,7 @@ final class StoreComparison extends Scenario {
             warmSteps++;
             for (int i = 0; i < all.size(); i++) {
                 turns.get(i).addAll(more.get(i));
-                if (after.get(i).compilerPercentSince(before.get(i)) >= COMPILER_PERCENT_MAX)
-                    warmSteps = 0;
+                if (!isWarm(load, before.get(i), after.get(i))) warmSteps = 0;
             }
             done += step;
         }
@@ -149,6 +149,11 @@ final class StoreComparison extends Scenario {
         while (load.isPut() && !last.stream().allMatch(its -> its.getLast().hasAllKeys()))
             last = takeTurns(load, 1);
         return turns;
+    }
+
+    private static boolean isWarm(Load load, Usage before, Usage after) {
+        return after.compilerPercentSince(before) < BACKGROUND_PERCENT_MAX
+                && (load.isPut() || after.compactionPercentSince(before) < BACKGROUND_PERCENT_MAX);
     }
 
     private List<Usage> usages() {

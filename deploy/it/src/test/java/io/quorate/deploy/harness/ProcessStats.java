@@ -16,9 +16,9 @@ public final class ProcessStats {
     private static final Pattern GENERATION_USED =
             Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
 
-    /** A compiler thread's line in /proc. Its times are the 12th and 13th field after the name. */
-    private static final Pattern COMPILER_STAT =
-            Pattern.compile("\\(C[12] Compiler[^)]*\\)(?: \\S+){11} (?<user>\\d+) (?<system>\\d+)");
+    /** A thread's line in /proc. Its times are the 12th and 13th field after the name. */
+    private static final Pattern THREAD_STAT =
+            Pattern.compile("\\((?<name>.*)\\)(?: \\S+){11} (?<user>\\d+) (?<system>\\d+)");
 
     /** The unit of the times in /proc. */
     private static final Duration TICK = Duration.ofMillis(10);
@@ -32,19 +32,19 @@ public final class ProcessStats {
                 .orElseThrow(() -> new AssertionError("process " + pid + " has ended"));
     }
 
-    /** The processor time of its JIT compiler threads so far; zero if it is not a JVM. */
-    public static Duration compilerCpu(long pid) {
+    /** The processor time so far of its threads whose names match a regular expression. */
+    public static Duration threadCpu(long pid, String names) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-            return TICK.multipliedBy(threads.mapToLong(ProcessStats::compilerTicks).sum());
+            return TICK.multipliedBy(threads.mapToLong(thread -> ticks(thread, names)).sum());
         } catch (IOException gone) {
             throw new UncheckedIOException(gone);
         }
     }
 
-    private static long compilerTicks(Path thread) {
+    private static long ticks(Path thread, String names) {
         try {
-            Matcher stat = COMPILER_STAT.matcher(Files.readString(thread.resolve("stat")));
-            if (!stat.find()) return 0;
+            Matcher stat = THREAD_STAT.matcher(Files.readString(thread.resolve("stat")));
+            if (!stat.find() || !stat.group("name").matches(names)) return 0;
             return Long.parseLong(stat.group("user")) + Long.parseLong(stat.group("system"));
         } catch (IOException ended) {
             return 0;
