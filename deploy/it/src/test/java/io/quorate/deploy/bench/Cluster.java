@@ -257,11 +257,6 @@ final class Cluster implements AutoCloseable {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** The bytes that the average node has written to its disk. */
-    long writtenBytes() {
-        return pids().stream().mapToLong(ProcessStats::writtenBytes).sum() / nodes.size();
-    }
-
     /** The resident memory of the node that has most. */
     long residentBytesMax() {
         return pids().stream().mapToLong(ProcessStats::residentBytes).max().orElseThrow();

@@ -53,9 +53,6 @@ final class Curves extends Scenario {
 
     private static final int LOADING_CALLERS = 4_096;
 
-    /** Its position among the counters of a disk. */
-    private static final int SECTORS_WRITTEN = 6;
-
     /** Puts a second, as measured and at the two limits. */
     record Point(int x, double measured, double processorLimit, double diskLimit) {}
 
@@ -166,7 +163,7 @@ final class Curves extends Scenario {
             throws IOException, InterruptedException {
         run(puts, callers, keys, seconds);
         Duration cpuBefore = cpu(cluster);
-        long bytesBefore = writtenBytes();
+        long bytesBefore = DiskStats.writtenBytes();
         var load = new ClosedLoop(puts, callers, keys);
         long begunNanos = System.nanoTime();
         BenchReport report = checked(load.run(0, TimeUnit.SECONDS.toNanos(seconds)));
@@ -177,7 +174,9 @@ final class Curves extends Scenario {
                         x,
                         done * 1e9 / (double) (System.nanoTime() - begunNanos),
                         done * 1e9 * cores / (double) cpu(cluster).minus(cpuBefore).toNanos(),
-                        done * diskBytesPerSecond / (double) (writtenBytes() - bytesBefore));
+                        done
+                                * diskBytesPerSecond
+                                / (double) Math.max(1, DiskStats.writtenBytes() - bytesBefore));
         List.copyOf(curves.values()).getLast().add(point);
         print(
                 "| %,d | %,.0f | %.0f | %,.0f | %,.0f | %d |",
@@ -201,21 +200,6 @@ final class Curves extends Scenario {
 
     private static Duration cpu(Cluster cluster) {
         return cluster.cpu().plus(ProcessStats.cpu(ProcessHandle.current().pid()));
-    }
-
-    /**
-     * On all disks. A process's own count has whole pages of the cache, which may be very large.
-     */
-    private static long writtenBytes() throws IOException {
-        long sectors = 0;
-        try (var disks = Files.newDirectoryStream(Path.of("/sys/block"))) {
-            for (Path disk : disks) {
-                if (Files.notExists(disk.resolve("device"))) continue;
-                String[] counters = Files.readString(disk.resolve("stat")).strip().split(" +", -1);
-                sectors += Long.parseLong(counters[SECTORS_WRITTEN]);
-            }
-        }
-        return Math.max(1, sectors) * 512;
     }
 
     /** Writes 512 MiB, with an fsync after each 8. */

@@ -15,14 +15,13 @@ import java.util.List;
  */
 record Side(Cluster cluster, Program load) {
 
-    /** The processor time that a side has taken up to a moment, and what a node has written. */
+    /** The processor time that a side has taken up to a moment. */
     record Usage(
             long atNanos,
             Duration nodes,
             Duration compilers,
             Duration compactions,
-            Duration client,
-            long writtenBytes) {
+            Duration client) {
 
         /** The share of the nodes' time since {@code before} that their JIT compilers took. */
         double compilerPercentSince(Usage before) {
@@ -45,8 +44,7 @@ record Side(Cluster cluster, Program load) {
                 cluster.cpu(),
                 cluster.threadCpu("C[12] Compiler.*"),
                 cluster.threadCpu("rocksdb:low"),
-                ProcessStats.cpu(load.process().pid()),
-                cluster.writtenBytes());
+                ProcessStats.cpu(load.process().pid()));
     }
 
     /** Lets each side run once for this long. The last one goes on running. */

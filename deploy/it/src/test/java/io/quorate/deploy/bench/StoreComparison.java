@@ -13,7 +13,9 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 @Command(
@@ -54,7 +56,8 @@ import java.util.stream.IntStream;
                   put:BYTES  puts of this size, to the first 10,000 keys
                   list       the first 10,000 keys in pages of 500; counts pages
 
-                "writes" is how often a node writes a value's size to its disk for each put.
+                "writes" is how often a node writes a value's size for each put. It counts what
+                the machine's disks take during the store's turns.
                 """)
 final class StoreComparison extends Scenario {
 
@@ -100,6 +103,10 @@ final class StoreComparison extends Scenario {
     private final List<Participant> all = new ArrayList<>();
 
     private final List<String> failures = new ArrayList<>();
+
+    /** What the disks have taken during each store's turns since its measurement began. */
+    private final Map<Participant, Long> writtenBytes = new HashMap<>();
+
     private int turnsPerSecond;
 
     @Override
@@ -167,7 +174,9 @@ final class StoreComparison extends Scenario {
         int callers = load.hasOneClient() ? 1 : clients;
         for (int left = secondsOfEach * turnsPerSecond; left > 0; left--) {
             for (int i = 0; i < all.size(); i++) {
+                long bytesBefore = DiskStats.writtenBytes();
                 Turn turn = all.get(i).take(load, callers, length);
+                writtenBytes.merge(all.get(i), DiskStats.writtenBytes() - bytesBefore, Long::sum);
                 if (!turn.errors().isEmpty())
                     failures.add(load + ", " + all.get(i).name() + ": " + turn.errors());
                 turns.get(i).add(turn);
@@ -201,6 +210,7 @@ final class StoreComparison extends Scenario {
 
     private void measure(Load load) throws IOException {
         List<Usage> before = usages();
+        writtenBytes.clear();
         List<List<Turn>> turns = takeTurns(load, rounds * seconds);
         List<List<Double>> rates =
                 turns.stream()
@@ -225,10 +235,8 @@ final class StoreComparison extends Scenario {
             List<Double> its = rates.get(i);
             Usage after = all.get(i).side().usage();
             double requests = (double) Turn.requestsOf(turns.get(i));
-            double writes =
-                    (after.writtenBytes() - before.get(i).writtenBytes())
-                            / requests
-                            / load.valueBytes().orElse(valueBytes);
+            double bytesOfPut = writtenBytes.get(all.get(i)) / requests / members;
+            double writes = bytesOfPut / load.valueBytes().orElse(valueBytes);
             print(
                     "| %s | %s | %s | %.2f | %.1f | %.2f | %.0f | %.1f | %d | %s |",
                     all.get(i).name(),

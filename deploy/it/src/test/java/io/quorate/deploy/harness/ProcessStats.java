@@ -70,11 +70,6 @@ public final class ProcessStats {
         return field(pid, "status", "VmRSS:") << 10;
     }
 
-    /** The bytes that it has sent to the disk so far, or to the page cache on their way there. */
-    public static long writtenBytes(long pid) {
-        return field(pid, "io", "write_bytes:");
-    }
-
     private static long field(long pid, String file, String name) {
         var path = Path.of("/proc", Long.toString(pid), file);
         try {
