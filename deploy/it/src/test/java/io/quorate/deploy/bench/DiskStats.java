@@ -10,12 +10,12 @@ import java.nio.file.Path;
  */
 final class DiskStats {
 
-    /** Its position among the counters of a disk. */
+    /** The index of the written sectors in a disk's {@code stat} file. */
     private static final int SECTORS_WRITTEN = 6;
 
     private DiskStats() {}
 
-    /** The bytes that all disks have taken so far. */
+    /** The bytes written to all disks since the machine started. */
     static long writtenBytes() throws IOException {
         long sectors = 0;
         try (var disks = Files.newDirectoryStream(Path.of("/sys/block"))) {

@@ -32,7 +32,9 @@ public final class ProcessStats {
                 .orElseThrow(() -> new AssertionError("process " + pid + " has ended"));
     }
 
-    /** The processor time so far of its threads whose names match a regular expression. */
+    /**
+     * The total processor time of a process's threads whose names match the regex {@code names}.
+     */
     public static Duration threadCpu(long pid, String names) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             return TICK.multipliedBy(threads.mapToLong(thread -> ticks(thread, names)).sum());
@@ -67,18 +69,15 @@ public final class ProcessStats {
 
     /** Its resident memory, in bytes. */
     public static long residentBytes(long pid) {
-        return field(pid, "status", "VmRSS:") << 10;
-    }
-
-    private static long field(long pid, String file, String name) {
-        var path = Path.of("/proc", Long.toString(pid), file);
+        var path = Path.of("/proc", Long.toString(pid), "status");
         try {
             for (String line : Files.readAllLines(path)) {
-                if (line.startsWith(name)) return Long.parseLong(line.replaceAll("\\D", ""));
+                if (line.startsWith("VmRSS:"))
+                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
             }
         } catch (IOException gone) {
             throw new UncheckedIOException(gone);
         }
-        throw new AssertionError("no " + name + " in " + path);
+        throw new AssertionError("no VmRSS in " + path);
     }
 }
