@@ -43,12 +43,18 @@ record JvmResources(List<String> all) {
         }
     }
 
-    /** Waits until the JVM has no others than these. Those of gRPC and Netty end a second later. */
+    /**
+     * Waits until the JVM has no others than these. Those of gRPC and Netty end a second later. One
+     * look without them is enough: Netty starts its global thread again for any late callback.
+     */
     void awaitNoMore() {
         long end = System.nanoTime() + DEADLINE.toNanos();
-        while (!added().isEmpty() && System.nanoTime() - end < 0)
+        List<String> added = added();
+        while (!added.isEmpty() && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(POLL.toNanos());
-        assertEquals(List.of(), added());
+            added = added();
+        }
+        assertEquals(List.of(), added);
     }
 
     private List<String> added() {
