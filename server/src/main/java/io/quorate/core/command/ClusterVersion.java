@@ -69,6 +69,9 @@ public final class ClusterVersion {
     /** The version since which a leader confirms reads without a full heartbeat. */
     public static final int WITH_LEADERSHIP_CHECKS = 9;
 
+    /** The version since which a ring sends several rows to a replica in one message. */
+    public static final int WITH_RING_BATCHES = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

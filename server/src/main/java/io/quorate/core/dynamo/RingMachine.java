@@ -224,6 +224,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.TakeHints(List<Hint.Id> taken) -> hintedHandoff.deliver(from, taken);
             case RingMessage.Hints(List<Hint> hints) -> hintReplay.onHints(from, hints);
             case RingMessage.NewRing(Ring ring) -> adopt(ring);
+            case RingMessage.Batch(List<RingMessage> all) -> all.forEach(it -> dispatch(from, it));
         }
     }
 

@@ -38,7 +38,9 @@ public final class RingEnvelopeCodec {
         /** A forwarded write with its request options. Sent only in cluster version 4 and later. */
         COORDINATE_WITH_TERMS,
         /** Sent only in cluster version 7 and later. */
-        COORDINATE_MUTATION
+        COORDINATE_MUTATION,
+        /** Sent only in cluster version 9 and later. */
+        BATCH
     }
 
     enum MutationKind {

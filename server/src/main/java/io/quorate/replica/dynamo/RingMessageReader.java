@@ -36,13 +36,27 @@ record RingMessageReader(RowReader from) {
     /** The limit on the rows in a decoded message, well above the size of any page. */
     private static final int ROWS_MAX = 1_024;
 
+    private static final Kind[] KINDS = Kind.values();
+
     RingMessage message() {
-        Kind kind = from.choice(Kind.values());
+        return message(from.choice(KINDS));
+    }
+
+    private RingMessage batched() {
+        Kind kind = from.choice(KINDS);
+        if (kind != Kind.MERGE && kind != Kind.MERGED)
+            throw from.malformed("has a batch with " + kind);
+        return message(kind);
+    }
+
+    private RingMessage message(Kind kind) {
         return switch (kind) {
             case COORDINATE, COORDINATE_WITH_TERMS, COORDINATE_MUTATION -> coordinate(kind);
             case COORDINATED -> new RingMessage.Coordinated(from.varint(), reply());
             case MERGE -> new RingMessage.Merge(from.varint(), key(), row());
             case MERGED -> new RingMessage.Merged(from.varint());
+            case BATCH ->
+                    new RingMessage.Batch(from.list(RingMessage.Batch.MESSAGES_MAX, this::batched));
             case FETCH -> new RingMessage.Fetch(from.varint(), span(), dots());
             case FETCHED -> new RingMessage.Fetched(from.varint(), page(), dots());
             case DECLINED -> new RingMessage.Declined(from.varint());

@@ -30,6 +30,7 @@ record RingMessageWriter(RowWriter to) {
             case RingMessage.Coordinated it -> head(Kind.COORDINATED, it.id()).reply(it.reply());
             case RingMessage.Merge it -> head(Kind.MERGE, it.id()).row(it.key(), it.row());
             case RingMessage.Merged it -> head(Kind.MERGED, it.id());
+            case RingMessage.Batch it -> to.choice(Kind.BATCH).list(it.messages(), this::message);
             case RingMessage.Fetch(long id, ScanRange span, DotSet requiredDots) -> {
                 to.choice(Kind.FETCH).varint(id).sized(span.from()).sized(span.to());
                 RowCodec.write(to.varint(span.rowsMax()), requiredDots);

@@ -42,7 +42,6 @@ import java.util.Queue;
 public final class RingReplica implements GroupReplica {
 
     private final NodeId self;
-    private final GroupId group;
     private final Ring firstRing;
     private final RingPorts ports;
     private final RingLimits limits;
@@ -52,6 +51,7 @@ public final class RingReplica implements GroupReplica {
     private final RingFlusher flusher;
     private final RingLog log;
     private final RingInbox inbox;
+    private final RingOutbox outbox;
     private final Map<Long, ReplicaInput.RingCall> calls = new LinkedHashMap<>();
 
     /** Inputs that arrived during journal replay, before the state machine was created. */
@@ -79,7 +79,6 @@ public final class RingReplica implements GroupReplica {
             LatestCache sharedCache,
             long seed) {
         this.self = self;
-        this.group = group;
         this.firstRing = ring;
         this.ports = ports;
         this.limits = limits;
@@ -87,6 +86,7 @@ public final class RingReplica implements GroupReplica {
         this.seed = seed;
         this.rows = new RingStore(store, limits, Optional.of(sharedCache.newSharedCache()));
         this.inbox = new RingInbox(rows, memory.inbox());
+        this.outbox = new RingOutbox(group, ports.outbox());
         this.flusher = new RingFlusher(group, ports, limits.flushBytes(), recovered.base());
         this.log = new RingLog(group, store, rows, recovered, ports.journal(), flusher, limits);
         earlyInputs.add(new RingInput.ClusterChanged(new ClusterUpdate.RingChanged(ring)));
@@ -125,7 +125,7 @@ public final class RingReplica implements GroupReplica {
         log.apply(() -> step(new RingInput.Persisted()));
         step(new RingInput.TurnEnds());
         flusher.tick(now);
-        ports.outbox().flush();
+        outbox.flush();
     }
 
     private void recover() {
@@ -141,7 +141,8 @@ public final class RingReplica implements GroupReplica {
         switch (input) {
             case ReplicaInput.RingCall call -> call(call);
             case ReplicaInput.FromPeer peer -> {
-                if (peer.message() instanceof RingEnvelope envelope) receive(peer.from(), envelope);
+                if (peer.message() instanceof RingEnvelope envelope)
+                    envelope.unbatched().forEach(part -> receive(peer.from(), part));
             }
             case ReplicaInput.PeerConnected _ -> step(new RingInput.PeerConnected());
             case ReplicaInput.PeerClosed(NodeId peer) -> step(new RingInput.PeerSuspected(peer));
@@ -159,8 +160,11 @@ public final class RingReplica implements GroupReplica {
             case ReplicaInput.Stop _ -> stop();
             case ReplicaInput.Tick _ -> {} // Every turn checks the timers.
 
-            case ReplicaInput.RingUpdate(ClusterUpdate update) ->
-                    deliver(new RingInput.ClusterChanged(update));
+            case ReplicaInput.RingUpdate(ClusterUpdate update) -> {
+                if (update instanceof ClusterUpdate.VersionChanged(int version))
+                    outbox.setClusterVersion(version);
+                deliver(new RingInput.ClusterChanged(update));
+            }
             case ReplicaInput.Liveness liveness -> {
                 var down = new ClusterUpdate.DownChanged(List.copyOf(liveness.dead()));
                 deliver(new RingInput.ClusterChanged(down));
@@ -184,7 +188,7 @@ public final class RingReplica implements GroupReplica {
     private void receive(NodeId from, RingEnvelope envelope) {
         if (machine.isPresent() && !isStopping)
             inbox.add(nowNanos, new RingInput.Received(from, envelope));
-        else envelope.refusal().ifPresent(refusal -> ports.outbox().send(group, from, refusal));
+        else envelope.refusal().ifPresent(refusal -> outbox.send(from, refusal));
     }
 
     /** Delivers an input to the state machine, or keeps it until the machine exists. */
@@ -198,8 +202,7 @@ public final class RingReplica implements GroupReplica {
         for (RingEffect effect : machine.get().step(nowNanos, input)) {
             switch (effect) {
                 case RingEffect.Persist persist -> log.append(persist);
-                case RingEffect.Send(NodeId to, RingEnvelope envelope) ->
-                        ports.outbox().send(group, to, envelope);
+                case RingEffect.Send(NodeId to, RingEnvelope envelope) -> outbox.send(to, envelope);
                 case RingEffect.Respond(long ticket, RingReply reply) ->
                         calls.remove(ticket).callback().replied(reply);
                 case RingEffect.Propose(RingChange change) -> ports.directory().accept(change);

@@ -68,6 +68,9 @@ class MalformedMessagesTest extends RingFixture {
         heard.sort(Comparator.comparingInt(message -> new RingEnvelope(0, message).bytes()));
         Map<String, RingMessage> byKind = new TreeMap<>();
         heard.forEach(message -> byKind.put(message.getClass().getName(), message));
+        var batched =
+                List.of(byKind.get(RingMessage.Merge.class.getName()), new RingMessage.Merged(1));
+        byKind.put("batch", new RingMessage.Batch(batched));
         byKind.put(
                 "with terms",
                 new RingMessage.Coordinate(

@@ -144,7 +144,8 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
 
     @Override
     public void send(GroupId group, NodeId to, PeerMessage message) {
-        if (message instanceof RingEnvelope envelope) ring.checks().sent(node, envelope.message());
+        if (message instanceof RingEnvelope envelope)
+            envelope.unbatched().forEach(part -> ring.checks().sent(node, part.message()));
         process.send(group, to, message);
     }
 

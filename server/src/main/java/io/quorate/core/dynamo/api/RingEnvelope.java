@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.PeerMessage;
 
+import java.util.List;
 import java.util.Optional;
 
 /** A message, with the version of the ring that its sender knows. */
@@ -24,11 +25,25 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
         return Optional.of(new RingEnvelope(version, refusal));
     }
 
+    /**
+     * The messages of a batch, each in an envelope of its own. Any other message stays as it is.
+     */
+    public List<RingEnvelope> unbatched() {
+        if (!(message instanceof RingMessage.Batch batch)) return List.of(this);
+        return batch.messages().stream().map(part -> new RingEnvelope(version, part)).toList();
+    }
+
     /** An upper bound on the encoded size, used to batch messages into network frames. */
     @Override
     public int bytes() {
+        return bytes(message);
+    }
+
+    private static int bytes(RingMessage message) {
         return OVERHEAD_BYTES
                 + switch (message) {
+                    case RingMessage.Batch it ->
+                            it.messages().stream().mapToInt(RingEnvelope::bytes).sum();
                     case RingMessage.Coordinate it -> it.bytes();
                     case RingMessage.Merge it -> it.key().size() + it.row().bytes();
                     case RingMessage.KeepHint it -> it.key().size() + it.row().bytes();

@@ -89,6 +89,19 @@ public sealed interface RingMessage {
     /** Acknowledges a merge: a serving replica has fsynced the row. */
     record Merged(long id) implements RingMessage {}
 
+    /**
+     * Several {@link Merge} and {@link Merged} messages, which travel as one. The receiver handles
+     * each as if it had come alone. Sent only in cluster version 9 and later.
+     */
+    record Batch(List<RingMessage> messages) implements RingMessage {
+
+        public static final int MESSAGES_MAX = 1_024;
+
+        public static boolean accepts(RingMessage message) {
+            return message instanceof Merge || message instanceof Merged;
+        }
+    }
+
     /** Requests rows for a read whose session must see the writes in {@code requiredDots}. */
     record Fetch(long id, ScanRange span, DotSet requiredDots) implements Fenced {}
 

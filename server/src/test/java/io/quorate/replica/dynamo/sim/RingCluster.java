@@ -21,6 +21,7 @@ import io.quorate.core.store.RowWriter;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.RingEnvelopeCodec;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -61,10 +62,20 @@ public final class RingCluster extends RingView<RingNode> {
         nodes.forEach(RingNode::start);
     }
 
-    /** Each message goes through its codec, and may overtake others. */
+    /** A batch of which a test loses some messages travels as the single messages that are left. */
     void send(RingNode from, RingNode to, RingEnvelope envelope) {
-        observer.sent(from, envelope.message());
-        if (loss.loses(from, to, envelope.message())) return;
+        List<RingEnvelope> parts = envelope.unbatched();
+        List<RingEnvelope> left = new ArrayList<>();
+        for (RingEnvelope part : parts) {
+            observer.sent(from, part.message());
+            if (!loss.loses(from, to, part.message())) left.add(part);
+        }
+        if (left.size() == parts.size()) transmit(from, to, envelope);
+        else left.forEach(part -> transmit(from, to, part));
+    }
+
+    /** Each message goes through its codec, and may overtake others. */
+    private void transmit(RingNode from, RingNode to, RingEnvelope envelope) {
         Bytes bytes = RingEnvelopeCodec.encode(envelope);
         RingEnvelope decoded = RingEnvelopeCodec.decode(bytes).orElseThrow();
         assertEquals(envelope, decoded);
