@@ -1055,6 +1055,66 @@ tests:
         exp_samples:
           - labels: '{alertname="QuorateDiskHangs"}'
             value: 1
+  - name: QuorateTooFewCopies is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_placement_groups_under_replicated{job="quorate", instance="n1"}'
+        values: "1+0x20"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateTooFewCopies", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateTooFewCopies", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateTooFewCopies is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_placement_groups_under_replicated{job="quorate", instance="n1"}'
+        values: "1+0x11 0+0x9"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateTooFewCopies", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples: []
+  - name: QuoratePlacedGroupHasNoLeader is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_placement_groups_without_leader{job="quorate", instance="n1"}'
+        values: "1+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuoratePlacedGroupHasNoLeader", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuoratePlacedGroupHasNoLeader", alertstate="firing", instance="n1", job="quorate", severity="critical"}'
+            value: 1
+  - name: QuoratePlacedGroupHasNoLeader is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_placement_groups_without_leader{job="quorate", instance="n1"}'
+        values: "0+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuoratePlacedGroupHasNoLeader", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []
+  - name: QuorateMoveStuck is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_placement_oldest_move_seconds{job="quorate", instance="n1"}'
+        values: "0+60x130"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateMoveStuck", alertstate="firing"}'
+        eval_time: 125m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateMoveStuck", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateMoveStuck is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_placement_oldest_move_seconds{job="quorate", instance="n1"}'
+        values: "0+10x130"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateMoveStuck", alertstate="firing"}'
+        eval_time: 125m
+        exp_samples: []
   - name: QuorateStandbyLags is raised
     interval: 1m
     input_series:

@@ -318,6 +318,30 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} sees a transaction across groups that keeps its keys locked"
+      - alert: QuorateTooFewCopies
+        expr: >-
+          quorate_placement_groups_under_replicated > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees a placed group with too few copies"
+      - alert: QuoratePlacedGroupHasNoLeader
+        expr: >-
+          quorate_placement_groups_without_leader > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} sees a placed group without a leader"
+      - alert: QuorateMoveStuck
+        expr: >-
+          quorate_placement_oldest_move_seconds > 3600 or quorate_placement_groups_blocked > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees a move of a replica that does not end or cannot begin"
       - alert: QuorateStandbyLags
         expr: >-
           quorate_standby_lag_seconds > 30

@@ -29,6 +29,7 @@ final class CommandList {
                 "top",
                 "member",
                 "transfer-leader",
+                "placement",
                 "standby",
                 "digest");
         list.add("Backups and moving data", "snapshot", "export", "import", "rewind");

@@ -45,6 +45,7 @@ import io.quorate.cli.move.RewindCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.OutputPipe;
 import io.quorate.cli.output.Streams;
+import io.quorate.cli.placement.PlacementCommand;
 import io.quorate.cli.shell.ShellCommand;
 import io.quorate.cli.standby.StandbyCommand;
 import io.quorate.cli.status.HealthCommand;
@@ -221,6 +222,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         all.put("export", ExportCommand::new);
         all.put("import", ImportCommand::new);
         all.put("rewind", RewindCommand::new);
+        all.put("placement", PlacementCommand::new);
         all.put("standby", StandbyCommand::new);
         all.put("digest", DigestCommand::new);
         all.put("auth", AuthCommand::new);

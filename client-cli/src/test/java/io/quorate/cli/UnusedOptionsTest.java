@@ -69,6 +69,12 @@ final class UnusedOptionsTest {
         example("standby status", "");
         example("standby switchover", "west");
         example("standby promote", "west");
+        example("placement pause", "");
+        example("placement resume", "");
+        example("placement voters", "3");
+        example("member drain", "n2", "--cancel n2");
+        example("group move", "2 n1 n2", "--cancel 2");
+        example("group set-copies", "2 3");
         example("group list", "");
         example("group describe", "2");
         example("group transfer-leader", "2", "x n2");

@@ -265,8 +265,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /** Forwards a client's call if another member must serve it. Never forwards a peer's. */
         private Optional<ServerCall.Listener<Q>> forward(Optional<Q> request) {
-            if (port != Port.CLIENTS) return Optional.empty();
-            return router.forward(spec, authorizer.group(), call, headers, request);
+            if (port == Port.CLIENTS)
+                return router.forward(spec, authorizer.group(), call, headers, request);
+            router.requireReplica(spec, authorizer.group());
+            return Optional.empty();
         }
 
         /** Starts the method's handler, such as {@code KvService.put}, in the call's group. */

@@ -35,6 +35,8 @@ public record MethodSpec<Q>(
     public enum Trait {
         /** Only the leader serves the method, so followers forward its calls. */
         AT_LEADER,
+        /** The method is about the member's own replica, so no other member can stand in. */
+        OF_MEMBER,
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
         /** The method changes no data. If its response is dropped, the call fails as "not done". */

@@ -23,6 +23,7 @@ import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.MultiTxnPart;
 import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.PlacementGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.RolesGrpc;
@@ -54,6 +55,7 @@ public final class MethodSpecs {
                     ElectionsGrpc.getServiceDescriptor(),
                     ClusterGrpc.getServiceDescriptor(),
                     GroupsGrpc.getServiceDescriptor(),
+                    PlacementGrpc.getServiceDescriptor(),
                     StandbyGrpc.getServiceDescriptor(),
                     MaintenanceGrpc.getServiceDescriptor(),
                     DigestsGrpc.getServiceDescriptor(),
@@ -89,6 +91,7 @@ public final class MethodSpecs {
                     leader(KvGrpc.getPipelineMethod()).requires(RequestPermissions::mayRunBatch),
                     leader(KeyspacesGrpc.getCreateMethod()),
                     leader(KeyspacesGrpc.getCreateInNewGroupMethod()),
+                    leader(KeyspacesGrpc.getCreatePlacedMethod()),
                     read(KeyspacesGrpc.getListMethod()),
                     read(KeyspacesGrpc.getDescribeMethod())
                             .requires((user, its) -> user.sees(its.getName()))
@@ -141,7 +144,7 @@ public final class MethodSpecs {
                             .requires(RequestPermissions::maySeeLeader)
                             .routedBy(its -> Target.of(its.getContext()))
                             .countsAs(Kind.WATCH),
-                    read(ClusterGrpc.getStatusMethod()),
+                    read(ClusterGrpc.getStatusMethod()).with(Trait.OF_MEMBER),
                     leader(ClusterGrpc.getAddMembersMethod()),
                     leader(ClusterGrpc.getRemoveMembersMethod()),
                     leader(ClusterGrpc.getReplaceMemberMethod()),
@@ -152,12 +155,18 @@ public final class MethodSpecs {
                     read(ClusterGrpc.getCheckStopMethod()),
                     leader(ClusterGrpc.getTransferLeadershipMethod()),
                     read(GroupsGrpc.getListMethod()),
+                    read(PlacementGrpc.getStatusMethod()).with(Trait.AT_LEADER),
+                    leader(PlacementGrpc.getMoveMethod()),
+                    leader(PlacementGrpc.getCancelMoveMethod()),
+                    leader(PlacementGrpc.getSetCopiesMethod()),
+                    leader(PlacementGrpc.getDrainMethod()),
+                    leader(PlacementGrpc.getConfigureMethod()),
                     read(StandbyGrpc.getStatusMethod()),
                     leader(StandbyGrpc.getSwitchoverMethod()),
                     anyMember(StandbyGrpc.getPromoteMethod()),
-                    read(MaintenanceGrpc.getTakeSnapshotMethod()),
-                    read(MaintenanceGrpc.getReadSnapshotMethod()),
-                    anyMember(MaintenanceGrpc.getReleaseSnapshotMethod()),
+                    read(MaintenanceGrpc.getTakeSnapshotMethod()).with(Trait.OF_MEMBER),
+                    read(MaintenanceGrpc.getReadSnapshotMethod()).with(Trait.OF_MEMBER),
+                    anyMember(MaintenanceGrpc.getReleaseSnapshotMethod()).with(Trait.OF_MEMBER),
                     read(DigestsGrpc.getCompareMethod()),
                     read(AuthGrpc.getSignInMethod()),
                     read(AuthGrpc.getStatusMethod()),

@@ -9,12 +9,14 @@ import io.grpc.ServerServiceDefinition;
 import io.quorate.api.MethodSpec.Target;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.forward.MemberForwarder;
+import io.quorate.api.forward.ReplicaForwarder;
 import io.quorate.auth.KnownRights;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.ConsistencyLevel;
@@ -45,6 +47,7 @@ public final class Router {
     private final KnownRights known;
     private final PeerDirectory peers;
     private final MemberForwarder members;
+    private final ReplicaForwarder replicas;
     private final Map<String, ServerMethodDefinition<?, ?>> nodeMethods;
     private final Map<GroupId, Group> groups = new HashMap<>();
 
@@ -57,11 +60,13 @@ public final class Router {
             KnownRights known,
             PeerDirectory peers,
             MemberForwarder members,
+            ReplicaForwarder replicas,
             List<ServerServiceDefinition> nodeServices) {
         this.directory = directory;
         this.known = known;
         this.peers = peers;
         this.members = members;
+        this.replicas = replicas;
         this.nodeMethods = byName(nodeServices);
     }
 
@@ -85,6 +90,7 @@ public final class Router {
     }
 
     public void stop() {
+        replicas.stop();
         groups.values().forEach(group -> group.calls().onStop().run());
     }
 
@@ -171,15 +177,17 @@ public final class Router {
     Optional<LeaderForwarder> forwarder(MethodSpec<?> spec, GroupId group, Metadata headers) {
         if (!spec.is(MethodSpec.Trait.AT_LEADER)
                 || RedirectHeader.isIn(headers)
-                || members.isForOther(headers)) return Optional.empty();
+                || members.isForOther(headers)
+                || elsewhere(spec, group).isPresent()) return Optional.empty();
         return Optional.ofNullable(groups.get(group))
                 .flatMap(its -> its.calls().forwarder())
                 .filter(LeaderForwarder::hasOtherLeader);
     }
 
     /**
-     * Forwards a client's call to the member that its header names, or to the leader. Empty if this
-     * node is to serve it. Throws a gRPC error if the call cannot be forwarded to the named member.
+     * Forwards a client's call to the member that its header names, to a node that holds its group,
+     * or to the leader. Empty if this node is to serve it. Throws a gRPC error if the call must go
+     * to another node, and is not forwarded.
      *
      * @param first the call's first request, if that has arrived
      */
@@ -191,10 +199,51 @@ public final class Router {
             Optional<Q> first) {
         if (members.isForOther(headers))
             return Optional.of(members.forward(call, headers, errors(group)));
+        Optional<ReplicaSet> placed = elsewhere(spec, group);
+        if (placed.isPresent())
+            return Optional.of(forward(spec, placed.get(), call, headers, errors(group)));
         String name = spec.method().getFullMethodName();
         return forwarder(spec, group, headers)
                 .filter(_ -> hosted(group).methods().containsKey(name))
                 .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)));
+    }
+
+    private <Q, A> ServerCall.Listener<Q> forward(
+            MethodSpec<Q> spec,
+            ReplicaSet placed,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            GrpcErrors ofGroup) {
+        if (spec.is(MethodSpec.Trait.OF_MEMBER)) throw ofGroup.noReplica(placed.nodes());
+        // A watch does not follow redirects. Without a leader, a replica may still serve a read.
+        boolean isStream = spec.method().getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
+        if (RedirectHeader.isIn(headers)
+                && !isStream
+                && replicas.knowsLeader(ofGroup.group(), placed))
+            throw replicas.redirect(placed, ofGroup);
+        boolean isRead = isStream || spec.is(MethodSpec.Trait.READ_ONLY);
+        return replicas.forward(call, isRead, placed, ofGroup);
+    }
+
+    /** Throws a gRPC error if a peer's call is for a placed group that this node does not serve. */
+    void requireReplica(MethodSpec<?> spec, GroupId group) {
+        Optional<ReplicaSet> placed = elsewhere(spec, group);
+        if (placed.isEmpty()) return;
+        throw spec.is(MethodSpec.Trait.OF_MEMBER)
+                ? errors(group).noReplica(placed.get().nodes())
+                : replicas.redirect(placed.get(), errors(group));
+    }
+
+    /** The replica set of a call's group, if that is placed and this node cannot serve the call. */
+    private Optional<ReplicaSet> elsewhere(MethodSpec<?> spec, GroupId id) {
+        if (id.isFirst()) return Optional.empty();
+        Group group = groups.get(id);
+        if (group != null
+                && (group.calls().hasVote().getAsBoolean() || spec.is(MethodSpec.Trait.OF_MEMBER)))
+            return Optional.empty();
+        return MethodSpecs.isOfGrpc(spec.method())
+                ? Optional.empty()
+                : directory.get().replicasOf(id);
     }
 
     /** This node's handler of a method in a group. Throws a gRPC error if there is none. */

@@ -10,6 +10,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.placement.NodeReports;
 
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class KnownRights {
     /** The metadata group's state. It has its own field to save a dozen map lookups per call. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
+    private Optional<NodeReports> reports = Optional.empty();
+
     /** {@code directory} gives the newest keyspace directory that this node has seen. */
     KnownRights(Supplier<Directory> directory) {
         this.directory = directory;
@@ -41,6 +44,11 @@ public final class KnownRights {
     void add(GroupId group, KeyValueMachine state) {
         if (group.isFirst()) first = Optional.of(state);
         else otherGroups.put(group, state);
+    }
+
+    /** Sets the reports that tell the rights' version of placed groups on other nodes. */
+    public void follow(NodeReports ofNodes) {
+        reports = Optional.of(ofNodes);
     }
 
     void remove(GroupId group) {
@@ -95,9 +103,11 @@ public final class KnownRights {
         return first.orElseThrow().epoch();
     }
 
-    /** Whether this id names a consensus group on this node, rather than a quorum keyspace. */
+    /** Whether this id names a consensus group, rather than a quorum keyspace. */
     boolean hasLog(GroupId group) {
-        return group.isFirst() ? first.isPresent() : otherGroups.containsKey(group);
+        return group.isFirst()
+                ? first.isPresent()
+                : otherGroups.containsKey(group) || directory.get().replicasOf(group).isPresent();
     }
 
     /** Whether the metadata group, as applied on this node, has a keyspace with this name. */
@@ -128,12 +138,24 @@ public final class KnownRights {
                 || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
     }
 
-    /** The keyspaces whose local group has not yet applied this version of the users and roles. */
+    /** The keyspaces whose group has not yet applied this version of the users and roles. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
                 .filter(location -> location.ring().isEmpty())
-                .filter(location -> ofOtherGroup(location.group()).version() < version)
+                .filter(location -> rightsVersion(location) < version)
                 .map(location -> location.keyspace().name())
                 .toList();
+    }
+
+    private long rightsVersion(KeyspaceLocation location) {
+        long reported =
+                location.placed()
+                        .flatMap(
+                                set ->
+                                        reports.flatMap(
+                                                all -> all.lastLeader(location.group(), set)))
+                        .map(leader -> leader.report().rightsVersion())
+                        .orElse(0L);
+        return Math.max(reported, ofOtherGroup(location.group()).version());
     }
 }

@@ -7,8 +7,11 @@ import io.quorate.boot.storage.ResourceBudgets;
 import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.planner.DiskUsage;
 import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.placement.PlacementHost;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,9 +61,9 @@ final class GroupHost {
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
     /**
-     * The groups that were not opened at startup for lack of file descriptors. They stay closed
-     * until a restart. A group's votes are read from the journal only at startup, so a group that
-     * opened later would not know how it had voted.
+     * The logs that were not opened at startup for lack of file descriptors. They stay closed until
+     * a restart. A group's votes are read from the journal only at startup, so a group that opened
+     * later would not know how it had voted.
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
@@ -78,14 +81,31 @@ final class GroupHost {
         replicas.onRosterChange(() -> thread.execute(this::reconcile));
         node.loop().run(replicas.first()::register);
         boolean areDeleted = deleteEnded();
-        for (KeyspaceLocation location : replicas.stored().directory().locations()) {
-            if (reserveDescriptors(location)) host(location, log);
-            else unopened.add(location.group());
+        for (Roster.Assignment replica : roster().replicas()) {
+            if (reserveDescriptors(replica.location())) host(replica, log);
+            else unopened.add(replica.log());
         }
         if (!areDeleted) scheduleRetry();
         node.metrics().watchHistory(historyAlarm::isRaised);
         long period = HistoryAlarm.PERIOD.toNanos();
         var _ = thread.scheduleWithFixedDelay(this::checkHistory, 0, period, TimeUnit.NANOSECONDS);
+        var _ =
+                thread.scheduleWithFixedDelay(
+                        this::checkDisk, 0, PlacementHost.REPORT_NANOS, TimeUnit.NANOSECONDS);
+    }
+
+    /** The replicas that this node holds by the roster on its disk. */
+    private Roster roster() {
+        return replicas.stored().of(node.config().id());
+    }
+
+    private void checkDisk() {
+        if (!replicas.roster().directory().usesPlacement()) return;
+        File disk = dataDir().toFile();
+        long total = disk.getTotalSpace();
+        if (total > 0)
+            replicas.setDiskUsage(
+                    new DiskUsage(Math.max(0, total - disk.getFreeSpace()), disk.getUsableSpace()));
     }
 
     private void checkHistory() {
@@ -129,13 +149,14 @@ final class GroupHost {
     private void unregisterEnded() {
         for (HostedReplica ended : replicas.all()) {
             GroupId group = ended.id;
-            if (!replicas.stored().directory().hasEnded(group)) continue;
+            if (!roster().isRetired(ended.log)) continue;
             replicas.remove(group);
             closing.add(ended);
             node.loop().run(ended::unregister);
             node.threads().awaitLoop();
-            node.threads().journal().removeGroup(group);
-            LOG.info("group={} has ended", group.value());
+            node.threads().journal().removeGroup(ended.log);
+            boolean hasEnded = roster().directory().hasEnded(group);
+            LOG.info("group={} has {}", group.value(), hasEnded ? "ended" : "moved away");
         }
     }
 
@@ -151,7 +172,7 @@ final class GroupHost {
      */
     private boolean deleteEnded() throws IOException {
         boolean areAllGone = true;
-        for (GroupId ended : replicas.stored().endedOnDisk(dataDir())) {
+        for (GroupId ended : replicas.stored().retiredOnDisk(dataDir(), node.config().id())) {
             try {
                 RosterFile.delete(dataDir(), ended);
             } catch (IOException refused) {
@@ -163,16 +184,17 @@ final class GroupHost {
     }
 
     private void openNew() throws JournalCorruptException {
-        for (KeyspaceLocation location : replicas.stored().directory().locations()) {
+        for (Roster.Assignment replica : roster().replicas()) {
+            KeyspaceLocation location = replica.location();
             GroupId id = location.group();
-            if (replicas.find(id).isPresent() || unopened.contains(id)) continue;
+            if (replicas.find(id).isPresent() || unopened.contains(replica.log())) continue;
             if (thread.isShutdown()) return;
             if (!reserveDescriptors(location)) {
                 scheduleRetry();
                 continue;
             }
             try {
-                host(location, GroupStorage.LogSource.NONE);
+                host(replica, GroupStorage.LogSource.NONE);
             } catch (IOException refused) {
                 LOG.error(
                         "cannot open group {}, and tries again: {}",
@@ -217,16 +239,18 @@ final class GroupHost {
      */
     private void purgeEnded() {
         for (GroupId group : List.copyOf(unopened)) {
-            if (!replicas.stored().directory().hasEnded(group)) continue;
+            if (!roster().isRetired(group)) continue;
             unopened.remove(group);
             node.threads().journal().removeGroup(group);
         }
-        replicas.withoutDescriptors.removeIf(replicas.stored().directory()::hasEnded);
+        replicas.withoutDescriptors.retainAll(
+                roster().replicas().stream().map(its -> its.location().group()).toList());
         divideDescriptors(replicas.all().size() + closing.size());
     }
 
-    private void host(KeyspaceLocation location, GroupStorage.LogSource log)
+    private void host(Roster.Assignment assigned, GroupStorage.LogSource log)
             throws IOException, JournalCorruptException {
+        KeyspaceLocation location = assigned.location();
         GroupId id = location.group();
         var listener = MetricsWiring.store(node.metrics());
         var opener = new GroupStorage.Opener(node.config(), node.budgets(), listener, log);
@@ -235,8 +259,8 @@ final class GroupHost {
                     case Route.OnRing _ -> new HostedRing(node, location, opener.ring(location));
                     case Route.InGroup route -> {
                         var storage =
-                                opener.group(location, route, replicas.stored().firstEpoch(route));
-                        yield new HostedGroup(node, id, route.engine(), storage);
+                                opener.group(assigned, route, replicas.stored().firstEpoch(route));
+                        yield new HostedGroup(node, id, assigned.id(), route.engine(), storage);
                     }
                 };
         node.loop().run(replica::register);

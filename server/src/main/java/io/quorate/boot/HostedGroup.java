@@ -57,15 +57,19 @@ final class HostedGroup extends HostedReplica {
     private final CatchUpCheck catchUp;
     private final DigestMetrics digests;
 
+    /** {@code self} is this replica's id in the group. */
     HostedGroup(
-            NodeContext node, GroupId id, EngineKind kind, GroupStorage<KeyValueMachine> storage) {
-        super(node, id, storage);
+            NodeContext node,
+            GroupId id,
+            NodeId self,
+            EngineKind kind,
+            GroupStorage<KeyValueMachine> storage) {
+        super(node, id, id.logOf(self), storage);
         this.shares = node.budgets().shares().another();
-        NodeId self = node.config().id();
         KvdConfig.Consensus consensus = node.config().consensus().forGroup(id);
         this.engine = Engines.create(kind, self, consensus, storage.recovered(), shares.log());
         KeyValueMachine state = storage.state();
-        var mailbox = new GroupMailbox(node.loop(), id, this::status);
+        var mailbox = new GroupMailbox(node.loop(), log, this::status);
 
         var watchReads = new WatchReads(node.threads().pool(), mailbox);
         var watches = new WatchHub(state, watchReads, WatchLimits.defaults(), shares.watches());
@@ -90,9 +94,10 @@ final class HostedGroup extends HostedReplica {
                 new LoopValue<>(node.threads().eventLoop(), () -> state.keyspaces().bytes());
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
         var snapshots = new StateThreadSnapshots(states.work());
-        Supplier<JournalStats> disk = () -> node.threads().journalWiring().stats(id);
+        Supplier<JournalStats> disk = () -> node.threads().journalWiring().stats(log);
         this.served =
-                new ServedGroup(id, kind, engine.view(), mailbox, state, watches, snapshots, disk);
+                new ServedGroup(
+                        id, self, kind, engine.view(), mailbox, state, watches, snapshots, disk);
     }
 
     /** The replica's status. Any thread may call this. */
@@ -132,7 +137,7 @@ final class HostedGroup extends HostedReplica {
 
     @Override
     void register() {
-        node.loop().scheduler().register(id, replica);
+        node.loop().scheduler().register(id, log, replica);
         node.reconciler().register(id, engine, served.state());
         node.network().standby().driver().register(id, engine.view(), served.state(), replica);
         node.network().gate().register(served.watches());
@@ -148,17 +153,17 @@ final class HostedGroup extends HostedReplica {
         shares.release();
         node.network().standby().driver().unregister(id);
         node.peers().removeGroup(id);
-        node.threads().journalWiring().removeStats(id);
+        node.threads().journalWiring().removeStats(log);
     }
 
     @Override
     boolean hasSyncedMembers(Members cluster) {
-        return id.isFirst() || MembershipSync.isInSync(engine.status(), cluster);
+        return MembershipSync.isInSync(engine.status(), cluster);
     }
 
     /** Transfers leadership if this node leads. If that fails, the others hold an election. */
     CompletableFuture<Void> transferLeadership() {
-        node.loop().post(id, new ReplicaInput.Drain());
+        node.loop().post(log, new ReplicaInput.Drain());
         var finished = new CompletableFuture<Void>();
         var callback =
                 new ChangeCallback() {

@@ -15,22 +15,27 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
 
     final NodeContext node;
     final GroupId id;
+
+    /** The number that names this replica's journal records and files. */
+    final GroupId log;
+
     final StateThread states;
     final RocksStores stores;
 
-    HostedReplica(NodeContext node, GroupId id, GroupStorage<?> storage) {
+    HostedReplica(NodeContext node, GroupId id, GroupId log, GroupStorage<?> storage) {
         this.node = node;
         this.id = id;
+        this.log = log;
         this.stores = storage.stores();
         this.states =
                 new StateThread(
-                        storage.directories(), input -> node.loop().post(id, input), node.fatal());
+                        storage.directories(), input -> node.loop().post(log, input), node.fatal());
     }
 
     /** Starts taking part in the group and serving clients. Call only on the event loop. */
     abstract void register();
 
-    /** Stops serving, because the group was deleted. Call only on the event loop. */
+    /** Stops serving, because the group was deleted or has moved. Call only on the event loop. */
     abstract void unregister();
 
     /** Whether this group or ring has adopted the cluster's latest membership. Event loop only. */

@@ -27,7 +27,7 @@ final class HostedRing extends HostedReplica {
     private final ServedRing served;
 
     HostedRing(NodeContext node, KeyspaceLocation location, GroupStorage<Store> storage) {
-        super(node, location.group(), storage);
+        super(node, location.group(), location.group(), storage);
 
         var rings = node.reconciler().rings();
         var ports =

@@ -54,8 +54,7 @@ final class JournalWiring implements JournalListener {
         this.metrics = metrics;
         this.fatal = fatal;
         this.journalBytes = journal.bytes();
-        readFirstIndex(GroupId.FIRST);
-        storage.roster().directory().locations().forEach(its -> readFirstIndex(its.group()));
+        journal.logs().forEach(this::readFirstIndex);
     }
 
     private void readFirstIndex(GroupId group) {

@@ -201,7 +201,11 @@ public final class Node implements AutoCloseable {
                         config, storage.budgets(), threads, network, metrics, events, this::fail);
         this.first =
                 new HostedGroup(
-                        context, GroupId.FIRST, config.consensus().engine(), storage.first());
+                        context,
+                        GroupId.FIRST,
+                        config.id(),
+                        config.consensus().engine(),
+                        storage.first());
         threads.replicas().add(GroupId.FIRST, first);
         this.groups = new GroupHost(context);
         this.swim = new SwimWiring(context);

@@ -27,7 +27,10 @@ record NodeConsole(
         Supplier<NodeStats> read =
                 () ->
                         replicas.nodeStats(
-                                swim.status(), node.reconciler().txns().stats(), standby.status());
+                                swim.status(),
+                                node.reconciler().txns().stats(),
+                                standby.status(),
+                                node.reconciler().placement().statusIfUsed());
         var stats = new LoopValue<>(node.threads().eventLoop(), read);
         AccessControl access = node.network().access();
         var client =

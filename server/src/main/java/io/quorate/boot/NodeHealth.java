@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.boot.console.RecentEvents;
+import io.quorate.core.NodeId;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.engine.GroupId;
@@ -11,6 +12,7 @@ import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.StartupGate;
 import io.quorate.replica.node.StartupGate.Progress;
+import io.quorate.replica.placement.PlacementStatus;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ final class NodeHealth {
 
     static final String DISK_HANGS = "the disk hangs";
 
+    private final NodeId self;
     private final ReplicaRegistry replicas;
     private final GroupReconciler reconciler;
     private final GroupScheduler scheduler;
@@ -45,10 +48,12 @@ final class NodeHealth {
     private boolean wasDiskStalled;
 
     NodeHealth(
+            NodeId self,
             ReplicaRegistry replicas,
             GroupReconciler reconciler,
             GroupScheduler scheduler,
             RecentEvents events) {
+        this.self = self;
         this.replicas = replicas;
         this.reconciler = reconciler;
         this.scheduler = scheduler;
@@ -89,8 +94,12 @@ final class NodeHealth {
 
     private void updateGate(SortedMap<GroupId, Progress> all) {
         all.computeIfAbsent(GroupId.FIRST, this::progress);
-        for (KeyspaceLocation location : reconciler.directory().locations())
-            all.put(location.group(), progress(location.group()));
+        for (KeyspaceLocation location : reconciler.directory().locations()) {
+            // Nothing depends on a replica that a move is still filling.
+            if (location.placed().stream()
+                    .allMatch(set -> NodeId.nodesOf(set.replicas()).contains(self)))
+                all.put(location.group(), progress(location.group()));
+        }
         gate.update(nowNanos, all);
         if (gate.isOpen()) LOG.info("caught up in every group and ring that can serve");
     }
@@ -113,9 +122,15 @@ final class NodeHealth {
     /** Whether this node can serve any keyspace stored outside group 1, the metadata group. */
     boolean servesOtherKeyspace() {
         if (scheduler.isRefusing() || whyNotReady().isPresent()) return false;
-        return reconciler.directory().locations().stream()
-                .flatMap(location -> replicas.find(location.group()).stream())
-                .anyMatch(HostedReplica::canServe);
+        return reconciler.directory().locations().stream().anyMatch(this::canServe);
+    }
+
+    private boolean canServe(KeyspaceLocation location) {
+        GroupId group = location.group();
+        return replicas.find(group).filter(HostedReplica::canServe).isPresent()
+                || location.placed()
+                        .flatMap(set -> reconciler.placement().reports().leader(group, set))
+                        .isPresent();
     }
 
     /** This node's problems, each as a phrase that follows the member's name in status output. */
@@ -131,7 +146,23 @@ final class NodeHealth {
         for (GroupId group : gate.awaited()) {
             if (!group.isFirst()) problems.add(describe(group, ReplicaHealth.BEHIND));
         }
+        if (replicas.first().served().engineView().leads()
+                && reconciler.directory().hasPlacedGroups())
+            addProblems(reconciler.placement().status(), problems);
         return problems.stream().distinct().toList();
+    }
+
+    /** Group 1's leader speaks for the placed groups, whose own nodes may all be down. */
+    private static void addProblems(PlacementStatus placement, List<String> problems) {
+        long lacking = placement.count(PlacementStatus.Group::lacksCopies);
+        long leaderless = placement.count(group -> group.leader().isEmpty() && group.lacksCopies());
+        if (lacking > 0)
+            problems.add("counts too few copies in " + groups(lacking) + ": see 'kvctl placement'");
+        if (leaderless > 0) problems.add("knows no leader of " + groups(leaderless));
+    }
+
+    private static String groups(long count) {
+        return count + (count == 1 ? " placed group" : " placed groups");
     }
 
     private void addProblems(HostedGroup group, List<String> problems) {

@@ -80,9 +80,10 @@ record NodeNetwork(
                         storage.roster().directory(),
                         scheduler,
                         replicas::setRoster,
-                        peers.directory()::zones);
+                        peers.directory()::zones,
+                        new PlacementWiring(config, threads, peers));
         var standby = new StandbyWiring(config, storage, threads, peers, reconciler, events);
-        var health = new NodeHealth(replicas, reconciler, scheduler, events);
+        var health = new NodeHealth(config.id(), replicas, reconciler, scheduler, events);
         CallListener calls = new CallCounter(metrics);
         var access =
                 new AccessControl(
@@ -95,6 +96,7 @@ record NodeNetwork(
                         InstantSource.system(),
                         calls);
         if (config.users().areRequired()) access.requireUsers();
+        access.rights().follow(reconciler.placement().reports());
         var groups =
                 new LocalGroups(
                         reconciler,
@@ -125,7 +127,7 @@ record NodeNetwork(
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
                         tls,
-                        standby.driver().intercept(reconciler.rings().intercept(loop, peers)),
+                        standby.driver().intercept(reconciler.intercept(loop, peers)),
                         storage.budgets().descriptors().clientConnections(1),
                         origins::isOwnHost,
                         config.operation().etcdVersion());
@@ -152,6 +154,7 @@ record NodeNetwork(
                 KvdVersion.current(),
                 config.consensus().engine().word(),
                 config.node().zone(),
+                config.node().host(),
                 config.node().site(),
                 storage.budgets().capacity());
     }

@@ -8,8 +8,10 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.planner.DiskUsage;
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.placement.PlacementStatus;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
@@ -36,6 +38,7 @@ final class ReplicaRegistry {
     private volatile RosterFile roster;
     private volatile RosterFile stored;
     private volatile Runnable rosterListener = () -> {};
+    private volatile DiskUsage diskUsage = DiskUsage.UNKNOWN;
 
     ReplicaRegistry(RosterFile stored) {
         this.roster = stored;
@@ -59,6 +62,15 @@ final class ReplicaRegistry {
     void setRoster(Directory directory, long epoch) {
         roster = new RosterFile(directory, epoch);
         rosterListener.run();
+    }
+
+    /** How full the replicas' disk was at the last look. The event loop must not ask the disk. */
+    DiskUsage diskUsage() {
+        return diskUsage;
+    }
+
+    void setDiskUsage(DiskUsage now) {
+        diskUsage = now;
     }
 
     void onRosterChange(Runnable listener) {
@@ -92,10 +104,15 @@ final class ReplicaRegistry {
         return replicas.values().stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /** Whether this node holds every group and ring, and each has adopted these members. */
+    /** Whether this node holds every group and ring that follows these members, and each has. */
     boolean haveSyncedMembers(Directory directory, Members cluster) {
-        return directory.locations().stream().allMatch(its -> replicas.containsKey(its.group()))
-                && all().stream().allMatch(replica -> replica.hasSyncedMembers(cluster));
+        return directory.locations().stream()
+                .filter(location -> location.placed().isEmpty())
+                .allMatch(
+                        location ->
+                                find(location.group())
+                                        .filter(replica -> replica.hasSyncedMembers(cluster))
+                                        .isPresent());
     }
 
     /** Whether a disk quota has stopped a store's writes until this node restarts. */
@@ -111,7 +128,8 @@ final class ReplicaRegistry {
     }
 
     /** Reads the statistics of all replicas whose keyspaces exist. Call on the event loop. */
-    NodeStats nodeStats(SwimStatus liveness, TxnStats txns, StandbyStatus standby) {
+    NodeStats nodeStats(
+            SwimStatus liveness, TxnStats txns, StandbyStatus standby, PlacementStatus placement) {
         var groups = new ArrayList<GroupSample>();
         var rings = new ArrayList<RingSample>();
         groups.add(first().stats(""));
@@ -121,6 +139,6 @@ final class ReplicaRegistry {
             if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
             if (replica instanceof HostedRing ring) rings.add(ring.stats());
         }
-        return new NodeStats(groups, rings, liveness, txns, standby);
+        return new NodeStats(groups, rings, liveness, txns, standby, placement);
     }
 }

@@ -24,6 +24,7 @@ import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.LeaderHint;
 
+import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -134,7 +135,7 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
                     ApiError.UNFIT_CHANGE.notDone(describe(invalid.refusal()));
             case Failure.UnhealthyTransferee(var member, var health) ->
                     ApiError.NOT_HANDED_OVER.exception(
-                            member + " " + health.predicate() + ", so it cannot lead now");
+                            member.node() + " " + health.predicate() + ", so it cannot lead now");
             case Failure.TransferTimedOut _ ->
                     ApiError.NOT_HANDED_OVER.exception(
                             "the leader could not hand over its leadership in time; 'kvctl status'"
@@ -193,7 +194,7 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
     }
 
     private static String describe(Refusal.InvalidChange invalid) {
-        String node = invalid.node().map(NodeId::name).orElse("");
+        String node = invalid.node().map(NodeId::node).map(NodeId::name).orElse("");
         return switch (invalid.problem()) {
             case NOT_A_MEMBER -> node + " is not a member";
             case ALREADY_A_MEMBER -> node + " is already a member";
@@ -244,10 +245,25 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
         if (leader.isEmpty()) {
             return ApiError.NO_LEADER.notDone("this member knows no leader" + ofGroup());
         }
-        NodeId node = leader.get();
+        NodeId node = leader.get().node();
         return ApiError.NOT_LEADER.exception(
                 "this member is not the leader" + ofGroup() + ", " + node + " is; not done",
                 detail -> detail.setLeader(hint(node)));
+    }
+
+    /** The error for a call that only a node with a replica of this placed group can serve. */
+    public StatusRuntimeException noReplica(Collection<NodeId> nodes) {
+        return ApiError.NO_LEADER.notDone(
+                "this member has no replica" + ofGroup() + ", which is on " + NodeId.join(nodes));
+    }
+
+    /** The error for a call that this member could not pass on to a replica of a placed group. */
+    public StatusRuntimeException unreachable(Collection<NodeId> nodes) {
+        return ApiError.NO_LEADER.notDone(
+                "this member got no answer from a replica"
+                        + ofGroup()
+                        + ", which is on "
+                        + NodeId.join(nodes));
     }
 
     private LeaderHint hint(NodeId node) {
@@ -265,7 +281,7 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
      */
     private StatusRuntimeException behind(Failure.Behind behind) {
         var detail = ApiError.BEHIND.detail();
-        behind.better().ifPresent(node -> detail.clearRetryAfterMs().setLeader(hint(node)));
+        behind.better().ifPresent(node -> detail.clearRetryAfterMs().setLeader(hint(node.node())));
         return status(
                 ApiError.BEHIND.code(),
                 "this member is behind the session: it has reached "

@@ -336,9 +336,16 @@ public final class GrpcPeers implements Outbox {
         if (!lostDiskGuard.participates()) return Optional.empty();
 
         return now.leader()
+                .map(NodeId::node)
                 .filter(leader -> !leader.equals(self.node()))
-                .flatMap(leader -> now.members().find(leader))
+                .flatMap(leader -> members.find(leader).or(() -> now.members().find(leader)))
                 .map(this::withConnectedAddress);
+    }
+
+    /** Another member, with the address at which it answers; empty if it is not connected. */
+    public Optional<Member> connectedMember(NodeId node) {
+        if (!lostDiskGuard.participates() || !directory.isConnected(node)) return Optional.empty();
+        return members.find(node).map(this::withConnectedAddress);
     }
 
     /** The member, with its address replaced by the one that this node is connected to, if any. */

@@ -56,6 +56,7 @@ record Handshake(
                 .setEngine(self.engine())
                 .setClusterVersion(ClusterVersion.NEWEST)
                 .setZone(self.zone())
+                .setHost(self.host())
                 .setSite(self.site())
                 .setStoresMax(self.capacity().stores())
                 .setStoresLimitedBy(self.capacity().limitedBy())
@@ -119,6 +120,7 @@ record Handshake(
         }
         if (!NodeId.isValid(hello.getFrom())) return Optional.of("this id is invalid");
         if (!Zones.isName(hello.getZone())) return Optional.of("this zone is invalid");
+        if (!Zones.isName(hello.getHost())) return Optional.of("this host is invalid");
         if (!Zones.isName(hello.getSite())) return Optional.of("this site is invalid");
         NodeId from = new NodeId(hello.getFrom());
         if (from.equals(self.node())) return Optional.of("two nodes have the id '" + from + "'");

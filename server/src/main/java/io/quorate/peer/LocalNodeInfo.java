@@ -12,6 +12,7 @@ import io.quorate.core.NodeId;
  * @param version the release
  * @param engine the consensus engine: "raft" or "paxos"
  * @param zone empty if the node has none
+ * @param host the machine that the node runs on; empty if none is configured
  * @param site the node's site, or the default site if none is configured
  * @param capacity how many groups and rings the node can hold
  */
@@ -24,5 +25,6 @@ public record LocalNodeInfo(
         String version,
         String engine,
         String zone,
+        String host,
         String site,
         StoreCapacity capacity) {}

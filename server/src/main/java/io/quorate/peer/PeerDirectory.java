@@ -22,6 +22,7 @@ public final class PeerDirectory {
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
     private final Map<NodeId, StoreCapacity> capacities = new TreeMap<>();
     private final Map<NodeId, String> zones = new TreeMap<>();
+    private final Map<NodeId, String> hosts = new TreeMap<>();
     private final Map<NodeId, String> sites = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
@@ -57,9 +58,10 @@ public final class PeerDirectory {
         return incarnations.getOrDefault(peer, 0L);
     }
 
-    /** Records this node's own zone and capacity. */
+    /** Records this node's own zone, host and capacity. */
     void addSelf(LocalNodeInfo self) {
         zones.put(self.node(), self.zone());
+        hosts.put(self.node(), self.host());
         capacities.put(self.node(), self.capacity());
     }
 
@@ -67,6 +69,7 @@ public final class PeerDirectory {
         announced(peer, hello.getClientAddress(), hello.getIncarnation());
         clusterVersions.put(peer, Handshake.clusterVersion(hello));
         zones.put(peer, hello.getZone());
+        hosts.put(peer, hello.getHost());
         sites.put(peer, hello.getSite().isEmpty() ? Sites.DEFAULT : hello.getSite());
         capacities.put(peer, StoreCapacity.of(hello));
     }
@@ -84,6 +87,11 @@ public final class PeerDirectory {
     /** The zones of this node, and of the peers that it has heard from. */
     public Map<NodeId, String> zones() {
         return Collections.unmodifiableMap(zones);
+    }
+
+    /** The machine that a node has announced; empty if it has named none. */
+    public Optional<String> host(NodeId node) {
+        return Optional.ofNullable(hosts.get(node)).filter(host -> !host.isEmpty());
     }
 
     /** The sites that peers have announced. */

@@ -22,6 +22,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
+import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.InFlightStats;
@@ -59,6 +60,8 @@ public final class Replica implements GroupReplica {
     private static final long BEHIND_ENTRIES = 10_000;
 
     private final GroupId group;
+    private final GroupId log;
+    private final ReplicaLinks links;
     private final Engine engine;
     private final EngineView engineView;
     private final KeyValueMachine state;
@@ -101,6 +104,7 @@ public final class Replica implements GroupReplica {
      */
     private long durableRights;
 
+    /** {@code self} is this replica's id in the group. */
     public Replica(
             NodeId self,
             GroupId group,
@@ -110,12 +114,14 @@ public final class Replica implements GroupReplica {
             ReplicaLimits limits,
             NodeQuotas quotas) {
         this.group = group;
+        this.log = group.logOf(self);
+        this.links = new ReplicaLinks(group, self, ports.outbox());
         this.engine = engine;
         this.engineView = engine.view();
         this.state = state;
         this.ports = ports;
         this.durableCommit = new DurableCommit(engineView.commitIndex());
-        this.site = SiteStatus.plain(self);
+        this.site = SiteStatus.plain(self.node());
         this.isNew = !group.isFirst() && engineView.round() == 0;
         this.versionUpgrader = new VersionUpgrader(engineView, state);
         this.logTime = new LogTimeProposer(engineView, state);
@@ -134,8 +140,7 @@ public final class Replica implements GroupReplica {
         this.snapshots =
                 new SnapshotCoordinator(
                         ports.states(), limits.snapshots(), quotas, engine, new SnapshotActions());
-        this.trimmer =
-                new JournalTrimmer(group, ports.journal(), ports.flusher(), limits, snapshots);
+        this.trimmer = new JournalTrimmer(log, ports.journal(), ports.flusher(), limits, snapshots);
         this.corruptionChecker =
                 new CorruptionChecker(
                         self,
@@ -149,9 +154,7 @@ public final class Replica implements GroupReplica {
         this.leaderHealth = new LeaderHealth(corruptionChecker::isHealthy);
         this.admission =
                 new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker, state);
-        this.health =
-                new HealthReports(
-                        self, engineView, (to, report) -> ports.outbox().send(group, to, report));
+        this.health = new HealthReports(self, engineView, links::send);
         this.divergence =
                 new DivergenceResolver(
                         self, engineView, state, writes, changes, health, this::step);
@@ -233,7 +236,7 @@ public final class Replica implements GroupReplica {
 
     @Override
     public boolean mayLead(NodeId member) {
-        return health.of(member).mayLead();
+        return health.of(engineView.members().idOn(member)).mayLead();
     }
 
     /** This replica's health as of its last event loop iteration. Call only on the event loop. */
@@ -343,6 +346,7 @@ public final class Replica implements GroupReplica {
     /** Answers a leadership check, or drops the response to one that a quorum has confirmed. */
     @Override
     public boolean handleAtOnce(NodeId from, PeerMessage message) {
+        if (!links.hasNodeId()) return false;
         if (message instanceof LeadershipCheck.Response late)
             return !engineView.awaitsReadRound(late.round());
         if (!(message instanceof LeadershipCheck.Request check)) return false;
@@ -352,8 +356,7 @@ public final class Replica implements GroupReplica {
 
     private void confirm(NodeId leader, LeadershipCheck.Request check) {
         if (!check.isConfirmedBy(engineView, leader)) return;
-        ports.outbox()
-                .send(group, leader, new LeadershipCheck.Response(check.term(), check.round()));
+        links.send(leader, new LeadershipCheck.Response(check.term(), check.round()));
     }
 
     /** Tells the outbox of a changed membership, so that it connects to the current members. */
@@ -361,7 +364,19 @@ public final class Replica implements GroupReplica {
         Members now = engineView.members();
         if (now.equals(connected)) return;
         connected = now;
-        ports.outbox().connect(now);
+        links.setMembers(now).forEach(this::peerConnected);
+    }
+
+    private void peerConnected(ReplicaInput.PeerConnected met) {
+        versionUpgrader.connected(met);
+        health.connected(met);
+        step(new Input.NodeIdentified(met.node(), met.incarnation()));
+    }
+
+    private void peerClosed(NodeId peer) {
+        versionUpgrader.disconnected(peer);
+        health.disconnected(peer);
+        step(new Input.ConnectionClosed(peer));
     }
 
     private void handle(ReplicaInput input) {
@@ -376,17 +391,12 @@ public final class Replica implements GroupReplica {
                 else reads.submit(nowNanos, read);
             }
             case ReplicaInput.Tick _ -> tick();
-            case ReplicaInput.FromPeer peer -> receive(peer.from(), peer.message());
-            case ReplicaInput.PeerConnected met -> {
-                versionUpgrader.connected(met);
-                health.connected(met);
-                step(new Input.NodeIdentified(met.node(), met.incarnation()));
-            }
-            case ReplicaInput.PeerClosed closed -> {
-                versionUpgrader.disconnected(closed.peer());
-                health.disconnected(closed.peer());
-                step(new Input.ConnectionClosed(closed.peer()));
-            }
+            case ReplicaInput.FromPeer peer ->
+                    links.receive(peer.from(), peer.message(), this::receive);
+            case ReplicaInput.PeerConnected met ->
+                    links.connected(met).forEach(this::peerConnected);
+            case ReplicaInput.PeerClosed closed ->
+                    links.closed(closed.peer()).forEach(this::peerClosed);
             case ReplicaInput.Persisted persisted -> {
                 durableCommit.persisted(persisted.ticket());
                 deferredSends.durable(persisted.ticket(), this::send);
@@ -411,7 +421,10 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.Change change ->
                     admission.admit(
                             change, target -> step(changes.reconfigure(target, change.callback())));
-            case ReplicaInput.Transfer transfer -> transfer(transfer);
+            case ReplicaInput.Transfer(Optional<NodeId> to, ChangeCallback callback) ->
+                    transfer(
+                            new ReplicaInput.Transfer(
+                                    to.map(engineView.members()::idOn), callback));
             case ReplicaInput.FromSnapshotStore stored ->
                     snapshots.handle(nowNanos, stored.callback());
             case ReplicaInput.Scrubbed of ->
@@ -451,7 +464,7 @@ public final class Replica implements GroupReplica {
 
     private void sendToLeader(ReadBarrier barrier) {
         if (engineView.leads()) writes.enqueue(nowNanos, barrier);
-        else engineView.leader().ifPresent(leader -> ports.outbox().send(group, leader, barrier));
+        else engineView.leader().ifPresent(leader -> links.send(leader, barrier));
     }
 
     private void transfer(ReplicaInput.Transfer transfer) {
@@ -516,11 +529,11 @@ public final class Replica implements GroupReplica {
 
     private void execute(Effect effect) {
         switch (effect) {
-            case Effect.Send send -> ports.outbox().send(group, send.to(), send.message());
+            case Effect.Send send -> links.send(send.to(), send.message());
             case Effect.SendOnceDurable deferred -> deferredSends.add(deferred, this::send);
             case Effect.Persist persist -> {
                 durableCommit.submitted(persist);
-                ports.journal().submit(new Request.Persist(group, persist));
+                ports.journal().submit(new Request.Persist(log, persist));
             }
             case Effect.Apply apply -> applier.commit(apply.entries());
             case Effect.Placed placed -> writes.accepted(placed.first(), placed.requests());
@@ -539,8 +552,7 @@ public final class Replica implements GroupReplica {
             case Effect.ServeRead serve -> reads.confirmed(serve.ticket(), serve.index());
             case Effect.RefuseRead refuse ->
                     reads.refused(refuse.ticket(), Failure.of(refuse.refusal()));
-            case Effect.FetchEntries fetch ->
-                    ports.journal().submit(new Request.Fetch(group, fetch));
+            case Effect.FetchEntries fetch -> ports.journal().submit(new Request.Fetch(log, fetch));
             case Effect.SendSnapshot send -> snapshots.begin(nowNanos, send.to());
             case Effect.Released released -> trimmer.released(released.index());
             case Effect.Note(Event event) -> {
@@ -552,7 +564,7 @@ public final class Replica implements GroupReplica {
     }
 
     private void send(Effect.SendOnceDurable deferred) {
-        ports.outbox().send(group, deferred.to(), deferred.message());
+        links.send(deferred.to(), deferred.message());
     }
 
     /** Applies committed entries, a limited amount at a time so as not to delay heartbeats. */
@@ -610,7 +622,7 @@ public final class Replica implements GroupReplica {
 
         @Override
         public void send(NodeId to, SnapshotMessage message) {
-            ports.outbox().send(group, to, message);
+            links.send(to, message);
         }
 
         @Override
@@ -703,7 +715,7 @@ public final class Replica implements GroupReplica {
 
         @Override
         public void send(NodeId to, DigestMessage message) {
-            ports.outbox().send(group, to, message);
+            links.send(to, message);
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.forward.MemberForwarder;
+import io.quorate.api.forward.ReplicaForwarder;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.call.SilentCallListener;
@@ -22,6 +23,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.TestPeers;
+import io.quorate.replica.placement.NodeReports;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,8 +76,12 @@ public final class TestDispatcher {
                         access.rights(),
                         TestPeers.directory(),
                         members,
+                        new ReplicaForwarder(
+                                channels,
+                                new NodeReports(() -> 0, _ -> false, 1),
+                                _ -> Optional.empty()),
                         List.of());
-        router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> {}));
+        router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> true, () -> {}));
         return new Dispatcher(checks, access, router);
     }
 

@@ -28,6 +28,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.v1.PeerGrpc;
@@ -496,7 +497,7 @@ final class AccessControlTest {
         String unseen = tokenOf(node(CLUSTER));
         assertEquals(Status.Code.OK, watch(verified));
 
-        assertTrue(state.beginEpoch(CLUSTER));
+        assertTrue(state.beginEpoch(CLUSTER, Members.NONE));
 
         assertEquals(Status.Code.UNAUTHENTICATED, watch(verified));
         assertEquals(Status.Code.UNAUTHENTICATED, watch(unseen));

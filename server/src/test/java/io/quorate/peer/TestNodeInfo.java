@@ -26,6 +26,7 @@ public final class TestNodeInfo {
                 version,
                 engine,
                 zone,
+                "",
                 Sites.DEFAULT,
                 StoreCapacity.UNLIMITED);
     }

@@ -5,11 +5,13 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.simulation.check.PlacementCheck;
 import io.quorate.simulation.fault.BackupOperator;
 import io.quorate.simulation.fault.FaultHealer;
 import io.quorate.simulation.fault.GroupOperator;
 import io.quorate.simulation.fault.LateStepFaults;
 import io.quorate.simulation.fault.Nemesis;
+import io.quorate.simulation.fault.PlacementOperator;
 import io.quorate.simulation.fault.SuspendFaults;
 import io.quorate.simulation.fault.SwitchoverOperator;
 import io.quorate.simulation.fault.WriteQuorumOperator;
@@ -48,6 +50,9 @@ final class ClusterRun {
     /** Long enough for values to expire, and for an alteration to take its steps. */
     private static final long RING_CHAOS_NANOS = 12_000_000_000L;
 
+    /** Long enough for nodes to count as dead, and for several moves of a group. */
+    private static final long PLACEMENT_CHAOS_NANOS = 7_000_000_000L;
+
     /** How many nodes may be set up in a run beside the first members. */
     private static final int NEWCOMERS_MAX = 6;
 
@@ -64,7 +69,11 @@ final class ClusterRun {
         int size = plan.swarm().size();
         List<NodeId> ids = new ArrayList<>();
         for (int i = 0; i < size + NEWCOMERS_MAX; i++) ids.add(SimulatedCluster.id(i));
-        int voters = plan.standby().map(StandbyPlan::voters).orElse(size);
+        int voters =
+                plan.standby()
+                        .map(StandbyPlan::voters)
+                        .or(() -> plan.placement().map(PlacementPlan::voters))
+                        .orElse(size);
         Members first = Members.withoutAddresses(ids.subList(0, voters), ids.subList(voters, size));
         groups =
                 new SimulatedGroups(
@@ -146,6 +155,10 @@ final class ClusterRun {
         new GroupOperator(groups, cluster, healer).begin();
         new CrossGroupWorkload(groups, cluster, healer).scheduleNext();
         new WriteQuorumOperator(groups, cluster, healer).scheduleNext();
+        if (plan.placement().isPresent()) {
+            groups.directory().onPlacementChange(new PlacementCheck(groups)::changed);
+            new PlacementOperator(groups, cluster, healer).scheduleNext();
+        }
         new ProgressWaiter(groups.first(), cluster)
                 .until("a second group", () -> !groups.directory().ever().isEmpty());
     }
@@ -192,6 +205,7 @@ final class ClusterRun {
     private boolean isChaosOver() {
         long now = world.nowNanos();
         if (plan.hasRingFeatures()) return now >= RING_CHAOS_NANOS;
+        if (plan.placement().isPresent()) return now >= PLACEMENT_CHAOS_NANOS;
         if (now < world.swarm().chaosNanosMin()) return false;
         return begun() >= world.swarm().operationsMin()
                 || now

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -78,8 +79,9 @@ final class FinalPhase {
         }
         switch (world.swarm().diskLosses()) {
             case SURVIVABLE -> {
-                if (groups.haveRingFeatures() || random.nextInt(RUNS_PER_SOLE_SURVIVOR) > 0)
-                    checkLiveness();
+                if (groups.haveRingFeatures()
+                        || groups.placement().isPresent()
+                        || random.nextInt(RUNS_PER_SOLE_SURVIVOR) > 0) checkLiveness();
                 else new SoleSurvivorPhase(groups, cluster).run();
             }
             case UNBOUNDED -> checkSafety();
@@ -125,16 +127,22 @@ final class FinalPhase {
         var operator = new DivergenceOperator(groups, cluster);
         operator.start();
         world.event("core healed", Trace.NOBODY, core.size(), names(core));
-        settling(groups.first()).requireProgress("a healed majority");
+        // The planner may give a vote of group 1 to a node that is not healed.
+        if (groups.placement().isPresent()) settling(groups.first()).requireProgressOf(core);
+        else settling(groups.first()).requireProgress("a healed majority");
         for (SimulatedGroup group : groups.locations()) {
-            if (isKnownToAll(core, group)) settling(group).requireProgressOf(core);
+            if (isKnownToAll(core, group) && isOnAny(core, group))
+                settling(group).requireProgressOf(core);
         }
         for (SimulatedRing ring : groups.liveRings()) convergence(ring).requireProgress(core);
         heal(List.copyOf(cluster.hosts()));
         world.event("all healed", Trace.NOBODY, 0, "");
         each(group -> settling(group).requireProgress("a healed cluster"));
         each(group -> waiter.until("callers whose calls end", group::areCallersIdle));
+        var placement = groups.placement().map(_ -> new PlacementConvergence(groups, cluster));
+        placement.ifPresent(PlacementConvergence::resume);
         if (world.swarm().hasGroups()) shrink();
+        placement.ifPresent(PlacementConvergence::requireRest);
         waiter.until("nodes that follow the directory", this::isDirectoryFollowed);
         each(this::requireMembers);
         each(this::requireRights);
@@ -151,7 +159,9 @@ final class FinalPhase {
                     .ifPresent(settling(groups.first())::requireTurnover);
         }
         if (random.nextInt(RUNS_PER_POWER_CUT) == 0) requireCommitsSurvivePowerLoss();
-        else if (world.swarm().hasGroups() && random.nextInt(RUNS_PER_DIVERGENCE) == 0) {
+        else if (world.swarm().hasGroups()
+                && placement.isEmpty()
+                && random.nextInt(RUNS_PER_DIVERGENCE) == 0) {
             SimulatedGroup group = groups.all().get(random.nextInt(groups.all().size()));
             new DivergencePhase(group, cluster, operator).run(random);
         }
@@ -166,6 +176,8 @@ final class FinalPhase {
             host.replica(GroupId.FIRST).ifPresent(SimulatedReplica::takeChanges);
         }
         remove(id -> cluster.host(id).isGone());
+        // The service refuses to remove a member that has replicas of placed groups.
+        if (groups.placement().isPresent()) return;
         if (groups.liveRings().isEmpty() || random.nextInt(RUNS_PER_SHRINK) > 0) return;
         each(this::requireMembers);
         List<NodeId> voters = List.copyOf(members().voters());
@@ -246,6 +258,19 @@ final class FinalPhase {
                 == hosts.size();
     }
 
+    /** A placed group may live on none of these hosts. */
+    private boolean isOnAny(List<SimulatedHost> hosts, SimulatedGroup group) {
+        return groups.directory().current().replicasOf(group.id()).stream()
+                .allMatch(
+                        set ->
+                                hosts.stream()
+                                        .anyMatch(
+                                                host ->
+                                                        set.replicas().contains(host.id())
+                                                                || host.replica(group.id())
+                                                                        .isPresent()));
+    }
+
     private static List<String> names(List<SimulatedHost> hosts) {
         return hosts.stream().map(host -> host.id().name()).toList();
     }
@@ -264,14 +289,9 @@ final class FinalPhase {
         }
     }
 
-    /** Ended groups have left the directory, and every member holds exactly the others. */
+    /** Ended groups have left the directory, and every member holds exactly its others. */
     private boolean isDirectoryFollowed() {
-        Set<GroupId> named = new TreeSet<>(Set.of(GroupId.FIRST));
-        for (SimulatedGroup group : groups.locations()) {
-            if (group.hasEnded()) return false;
-            named.add(group.id());
-        }
-        groups.liveRings().forEach(ring -> named.add(ring.id()));
+        if (groups.locations().stream().anyMatch(SimulatedGroup::hasEnded)) return false;
         return members().ids().stream()
                 .map(cluster::host)
                 .filter(host -> !host.isGone())
@@ -282,7 +302,15 @@ final class FinalPhase {
                                                 .orElseThrow()
                                                 .hosting()
                                                 .held()
-                                                .equals(named));
+                                                .equals(groupsOf(host)));
+    }
+
+    private Set<GroupId> groupsOf(SimulatedHost host) {
+        Set<GroupId> named = new TreeSet<>(Set.of(GroupId.FIRST));
+        new Roster(groups.directory().current(), host.id())
+                .replicas()
+                .forEach(replica -> named.add(replica.location().group()));
+        return named;
     }
 
     private Members members() {
@@ -306,7 +334,8 @@ final class FinalPhase {
     }
 
     private void requireMembers(SimulatedGroup group) {
-        if (group == groups.first()) return;
+        if (group == groups.first()
+                || groups.directory().current().replicasOf(group.id()).isPresent()) return;
         new ProgressWaiter(group, cluster)
                 .until("the cluster's members", () -> hasFollowedTheMembers(group));
         if (!group.memberships().committedMembers().removed().isEmpty())

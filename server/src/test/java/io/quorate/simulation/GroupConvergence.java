@@ -104,7 +104,7 @@ final class GroupConvergence {
         waiter.until("a past that is removed", this::isAllRemoved);
         waiter.until("an end of all requests", this::areRequestsOver);
         Members members = group.memberships().committedMembers();
-        requireWhole(host -> members.find(host.id()).isPresent());
+        requireWhole(host -> members.find(members.idOn(host.id())).isPresent());
     }
 
     /** Only this group writes, until a node has deleted all segments that its journal has now. */
@@ -209,7 +209,8 @@ final class GroupConvergence {
         Members members = world.invariants().memberships().committedMembers();
         if (members.isJoint()) return false;
         for (SimulatedHost host : cluster.hosts()) {
-            boolean isMember = members.isEmpty() || members.find(host.id()).isPresent();
+            boolean isMember =
+                    members.isEmpty() || members.find(members.idOn(host.id())).isPresent();
             if (!isMember || host.isGone()) continue;
             if (!holds(host) || host.storage().states(world.group()).isCorrupt()) return false;
             ReplicaStatus status = replica(host).status();

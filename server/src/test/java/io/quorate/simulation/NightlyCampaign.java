@@ -68,6 +68,11 @@ final class NightlyCampaign {
         run("rings", seeds, Situation.ofRingFeatures());
     }
 
+    @Test
+    void placement() throws IOException {
+        run("placement", from(RunPlan.PLACED_SEEDS_FROM), Situation.ofPlacement());
+    }
+
     private static Seeds from(long first) {
         return new Seeds(BOTH, first + SEED, 1, SEEDS);
     }

@@ -51,8 +51,12 @@ final class RingConvergence {
     void requireProgress(List<SimulatedHost> healed) {
         // During an alteration, a majority of the replicas may be no quorum.
         if (checks.hasFeatures() || !hasQuorum(healed)) return;
-        BooleanSupplier isDone = ring.probe(cluster, healed, majority(), () -> hasQuorum(healed));
-        until("a quorum that reads and writes", () -> isDone.getAsBoolean() || !hasQuorum(healed));
+        // The probe asks for this many replicas. A ring that has changed since may have fewer.
+        int majority = majority();
+        BooleanSupplier isDone = ring.probe(cluster, healed, majority, () -> hasQuorum(healed));
+        until(
+                "a quorum that reads and writes",
+                () -> isDone.getAsBoolean() || !hasQuorum(healed) || majority() < majority);
         if (isDone.getAsBoolean()) ring.world().hit(Situation.RING_SERVED_IN_A_PARTITION);
     }
 

@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
  * @param hasRingFeatures whether rings are altered, and have times to live, counters and sets. Such
  *     a run has up to three rings beside group 1, and no restore
  * @param standby the sites of the nodes, if there are two
+ * @param placement the nodes of a run with placed groups
  */
 public record RunPlan(
         EngineKind engine,
@@ -36,7 +37,8 @@ public record RunPlan(
         boolean hasTxns,
         boolean hasCaches,
         boolean hasRingFeatures,
-        Optional<StandbyPlan> standby) {
+        Optional<StandbyPlan> standby,
+        Optional<PlacementPlan> placement) {
 
     /** The first seed with transactions across groups. */
     public static final long TXN_SEEDS_FROM = 1_000_000_000_000_000L;
@@ -49,6 +51,9 @@ public record RunPlan(
 
     /** The first seed whose rings have all features. It has one site. */
     public static final long RING_SEEDS_FROM = 4 * TXN_SEEDS_FROM;
+
+    /** The first seed with placed groups. Half of those have transactions, and the others rings. */
+    public static final long PLACED_SEEDS_FROM = 5 * TXN_SEEDS_FROM;
 
     private static final int OPERATIONS_MIN = 500;
 
@@ -63,6 +68,7 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
+        if (seed >= PLACED_SEEDS_FROM) return withPlacedGroups(engine, randomness);
         if (seed >= RING_SEEDS_FROM) return withRingFeatures(engine, randomness);
         if (seed >= STANDBY_SEEDS_FROM) return withSites(engine, randomness);
         boolean hasUsers = seed < 0;
@@ -93,6 +99,7 @@ public record RunPlan(
                 hasTxns,
                 hasCaches,
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -118,7 +125,8 @@ public record RunPlan(
                 hasTxns,
                 false,
                 false,
-                Optional.of(standby));
+                Optional.of(standby),
+                Optional.empty());
     }
 
     private static RunPlan withRingFeatures(EngineKind engine, Randomness randomness) {
@@ -136,7 +144,32 @@ public record RunPlan(
                 false,
                 false,
                 true,
+                Optional.empty(),
                 Optional.empty());
+    }
+
+    private static RunPlan withPlacedGroups(EngineKind engine, Randomness randomness) {
+        SplittableRandom random = randomness.of("placement");
+        SwarmConfig drawn =
+                SwarmConfig.draw(randomness.of("swarm"), random.nextInt(3, 7), TXN_OPERATIONS_MIN);
+        PlacementPlan placement = PlacementPlan.draw(random, drawn);
+        OptionalInt backup =
+                random.nextInt(SEEDS_PER_RESTORE) == 0
+                        ? OptionalInt.of(random.nextInt(drawn.operationsMin()))
+                        : OptionalInt.empty();
+        return new RunPlan(
+                engine,
+                randomness,
+                drawn.withSize(placement.nodes()),
+                SuspendFaults.Kind.draw(random, drawn),
+                backup,
+                Set.of(),
+                false,
+                random.nextBoolean(),
+                false,
+                false,
+                Optional.empty(),
+                Optional.of(placement));
     }
 
     /** The restored cluster has the same settings and kinds of faults, but other luck. */
@@ -153,7 +186,8 @@ public record RunPlan(
                 hasTxns,
                 hasCaches,
                 hasRingFeatures,
-                standby);
+                standby,
+                placement);
     }
 
     /** A control: one run whose sessions do not ask for a guarantee. */
@@ -169,7 +203,8 @@ public record RunPlan(
                 hasTxns,
                 hasCaches,
                 hasRingFeatures,
-                standby);
+                standby,
+                placement);
     }
 
     /** A control: one run with suspensions of this kind. */
@@ -185,7 +220,8 @@ public record RunPlan(
                 hasTxns,
                 hasCaches,
                 hasRingFeatures,
-                standby);
+                standby,
+                placement);
     }
 
     /** The lowest rate of a node's clock that the checks excuse. */

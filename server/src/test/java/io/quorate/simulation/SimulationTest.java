@@ -39,6 +39,7 @@ final class SimulationTest {
     private static final int ADAPTING_SEEDS = Integer.getInteger("sim.adaptingSeeds", 30);
     private static final int SEEDS_WITH_USERS = 20;
     private static final int SEEDS_WITH_TXNS = 100;
+    private static final int SEEDS_WITH_PLACEMENT = 20;
     private static final int REPEATED_SEEDS = 100;
 
     /** Not more than four, because each run needs its own part of the heap. */
@@ -126,6 +127,16 @@ final class SimulationTest {
         Set<Situation> usual = EnumSet.copyOf(Situation.ofTxns());
         usual.removeAll(Set.of(Situation.LOCK_MET_IN_APPLY, Situation.TXN_VOTE_AFTER_ITS_ABORT));
         CampaignRunner.meetAll(usual, RunPlan.TXN_SEEDS_FROM, 1, SEEDS_WITH_TXNS, THREADS);
+    }
+
+    @Test
+    void withPlacedGroupsEverySeedKeepsEveryPromise() {
+        CampaignRunner.meetAll(
+                Situation.ofPlacement(),
+                RunPlan.PLACED_SEEDS_FROM,
+                1,
+                SEEDS_WITH_PLACEMENT,
+                THREADS);
     }
 
     /** Enough has happened for the seeds to mean something. */

@@ -157,6 +157,15 @@ public record SwarmConfig(
 
     /** For so many first members in two sites. Their faults are shorter, because more follows. */
     SwarmConfig withSites(int members) {
+        return with(members, chaosNanosMin / 2, Math.max(1, thinkNanos / 2), true);
+    }
+
+    /** For so many first members. Their clients think longer, because moves take time. */
+    SwarmConfig withSize(int members) {
+        return with(members, chaosNanosMin, Math.max(5 * MILLISECOND, thinkNanos), false);
+    }
+
+    private SwarmConfig with(int members, long chaos, long think, boolean sites) {
         return new SwarmConfig(
                 members,
                 groups,
@@ -165,8 +174,8 @@ public record SwarmConfig(
                 keys,
                 mix,
                 operationsMin,
-                chaosNanosMin / 2,
-                Math.max(1, thinkNanos / 2),
+                chaos,
+                think,
                 lateNanosMax,
                 raft,
                 limits,
@@ -179,7 +188,7 @@ public record SwarmConfig(
                 clocks,
                 meanNanos,
                 watches,
-                true);
+                sites);
     }
 
     /** The highest rate of a node's clock; infinite if clocks jump. */

@@ -39,7 +39,7 @@ public final class Groups {
     }
 
     /**
-     * Lists the groups as the nearest member knows them. This works without a majority too.
+     * Lists the groups that the nearest member holds. This works without a majority too.
      *
      * @throws KvException if no member answers
      */
@@ -49,7 +49,7 @@ public final class Groups {
         return client.calls.request(CallKind.LOCAL_READ, method, request, Groups::all).await();
     }
 
-    /** Lists the groups as one member knows them. The address is its client host:port. */
+    /** Lists the groups that one member holds. The address is its client host:port. */
     public CompletableFuture<GroupList> listAsync(String address) {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();

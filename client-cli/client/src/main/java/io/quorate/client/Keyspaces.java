@@ -12,6 +12,7 @@ import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
+import io.quorate.v1.CreatePlacedKeyspaceRequest;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.KeyspaceResponse;
@@ -74,6 +75,26 @@ public final class Keyspaces {
                         .setEngine(engine)
                         .build();
         return onceServed(created(KeyspacesGrpc.getCreateInNewGroupMethod(), request), deadline);
+    }
+
+    /**
+     * Creates a keyspace in a new group that lives on only some of the members. The cluster chooses
+     * them, and moves the replicas later: see {@link Placement}.
+     *
+     * @param copies how many members hold the group, from 1 to 7
+     * @param engine as in {@link #createInNewGroup(String, KeyspaceLimits, String)}
+     * @throws DoneException if the keyspace was created, but its group had no leader in time
+     */
+    public KeyspaceResult createPlaced(
+            String name, KeyspaceLimits limits, int copies, String engine) {
+        long deadline = System.nanoTime() + client.options().timeoutNanos();
+        var request =
+                CreatePlacedKeyspaceRequest.newBuilder()
+                        .setKeyspace(creation(name, limits))
+                        .setEngine(engine)
+                        .setCopies(copies)
+                        .build();
+        return onceServed(created(KeyspacesGrpc.getCreatePlacedMethod(), request), deadline);
     }
 
     /**

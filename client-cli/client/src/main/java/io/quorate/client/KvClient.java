@@ -435,6 +435,11 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Transactions(this);
     }
 
+    /** The API to show and change which members hold the placed groups. */
+    public Placement placement() {
+        return new Placement(this);
+    }
+
     /** The API to list the cluster's sites, and to make a standby site's members the voters. */
     public Standby standby() {
         return new Standby(this);

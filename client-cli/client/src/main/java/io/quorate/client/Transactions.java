@@ -35,7 +35,7 @@ public final class Transactions {
     public record Open(
             String id, Stage stage, List<Integer> groups, List<Integer> waitsFor, Duration age) {}
 
-    /** The open transactions of all groups, as one member knows them. */
+    /** The open transactions of the groups that one member holds. */
     public record OpenList(Header header, List<Open> transactions) implements CallResult {}
 
     /** A group's leader has paused new transactions. {@code open} counts its incomplete ones. */
@@ -53,6 +53,16 @@ public final class Transactions {
         var request = ListTransactionsRequest.getDefaultInstance();
         CallFactory first = client.inGroup(Groups.FIRST).calls;
         return first.request(CallKind.LOCAL_READ, method, request, Transactions::all).await();
+    }
+
+    /** Like {@link #list}, at one member. The address is its client host:port. */
+    public CompletableFuture<OpenList> listAsync(String address) {
+        var method = TransactionsGrpc.getListMethod();
+        var request = ListTransactionsRequest.getDefaultInstance();
+        return client.inGroup(Groups.FIRST)
+                .calls
+                .askOne(address, method, request, Transactions::all)
+                .userFuture();
     }
 
     private static OpenList all(ListTransactionsResponse response) {

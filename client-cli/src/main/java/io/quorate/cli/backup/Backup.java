@@ -281,18 +281,23 @@ final class Backup {
         throw new NotUpToDate();
     }
 
-    /** The status of the first member that answers for a group. */
+    /** The status of the first member that answers for a group, and is not just joining it. */
     private MemberStatus status(KvClient group) {
         List<KvException> failures = new ArrayList<>();
+        Optional<MemberStatus> joining = Optional.empty();
         for (MemberStatuses.Row member : members) {
             try {
-                return Futures.await(member.through(group).statusAsync(member.address()));
+                MemberStatus status =
+                        Futures.await(member.through(group).statusAsync(member.address()));
+                if (status.members().stream().anyMatch(peer -> peer.id().equals(member.id())))
+                    return status;
+                joining = Optional.of(status);
             } catch (KvException down) {
                 if (isFinal(down)) throw down;
                 failures.add(down);
             }
         }
-        throw failures.getFirst();
+        return joining.orElseThrow(failures::getFirst);
     }
 
     /** A revision that includes all acknowledged writes; empty if no majority confirms one. */

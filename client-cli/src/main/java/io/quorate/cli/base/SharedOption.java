@@ -6,6 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -76,7 +77,8 @@ public enum SharedOption {
             OptionSpec option = command.findOption(each.flag());
             if (user.uses().contains(each) || option == null || option.hidden()) continue;
             command.remove(option);
-            command.addOption(OptionSpec.builder(option).hidden(true).build());
+            command.addOption(
+                    OptionSpec.builder(option).hidden(true).scopeType(ScopeType.LOCAL).build());
         }
     }
 }

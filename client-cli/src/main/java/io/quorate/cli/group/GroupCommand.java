@@ -6,9 +6,12 @@ import io.quorate.cli.member.MemberWriteQuorumCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.status.GroupView;
 import io.quorate.cli.status.MemberStatuses;
+import io.quorate.cli.status.PlacedGroups;
 import io.quorate.cli.status.StatusCommand;
+import io.quorate.client.Header;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
+import io.quorate.client.Placement;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,11 +21,13 @@ import java.util.List;
 
 @Command(
         name = "group",
-        description = "Shows the consensus groups, and moves their leaders.",
+        description = "Shows the consensus groups, and moves their leaders and replicas.",
         subcommands = {
             GroupCommand.ListAll.class,
             GroupCommand.Describe.class,
-            GroupCommand.TransferLeader.class
+            GroupCommand.TransferLeader.class,
+            GroupCommand.SetCopies.class,
+            GroupMoveCommand.class
         },
         footer = {
             "",
@@ -37,21 +42,31 @@ import java.util.List;
         })
 public final class GroupCommand extends CommandGroup {
 
-    abstract static class OfGroup extends Subcommand {
+    /** The most replicas of a placed group. */
+    public static final int COPIES_MAX = 7;
+
+    /** A command whose first argument names a group. */
+    abstract static class Named extends Subcommand {
 
         @Parameters(
                 index = "0",
                 paramLabel = "GROUP",
                 description = "The number of the group, or the name of a keyspace in it.")
-        private String name;
+        String name;
+
+        final int number(KvClient client) {
+            return name.matches("[0-9]{1,9}") ? Integer.parseInt(name) : client.groups().of(name);
+        }
+    }
+
+    abstract static class OfGroup extends Named {
 
         /** Runs the command with a client of the named group, and returns the exit code. */
         abstract int run(GroupView group, KvClient there) throws IOException;
 
         @Override
         protected final int run(KvClient client) throws IOException {
-            int number =
-                    name.matches("[0-9]{1,9}") ? Integer.parseInt(name) : client.groups().of(name);
+            int number = number(client);
             for (GroupView group : GroupView.require(client, globals().endpoints())) {
                 if (group.number() == number) return run(group, client.inGroup(number));
             }
@@ -81,8 +96,22 @@ public final class GroupCommand extends CommandGroup {
                 for (GroupView group : groups) printJson(group::fields);
             } else {
                 GroupView.print(groups, streams());
+                printUnreachable(client, groups);
             }
             return ExitCode.DONE;
+        }
+
+        private void printUnreachable(KvClient client, List<GroupView> listed) throws IOException {
+            for (Placement.Group group : PlacedGroups.of(client)) {
+                if (listed.stream().anyMatch(its -> its.number() == group.number())) continue;
+                streams()
+                        .line(
+                                "No replica of group %d (%s) answers. They are on %s."
+                                        .formatted(
+                                                group.number(),
+                                                group.keyspace(),
+                                                String.join(", ", group.replicas())));
+            }
         }
     }
 
@@ -101,7 +130,8 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         int run(GroupView group, KvClient there) throws IOException {
-            MemberStatuses cluster = MemberStatuses.fetch(there, globals().endpoints());
+            MemberStatuses cluster =
+                    MemberStatuses.ofGroup(there, group.number(), globals().endpoints());
             int writeQuorum = cluster.mostUpToDate().map(MemberStatus::writeQuorum).orElse(0);
             if (wantsJson()) {
                 return printJson(
@@ -143,6 +173,37 @@ public final class GroupCommand extends CommandGroup {
         @Override
         int run(GroupView group, KvClient there) throws IOException {
             return TransferLeaderCommand.transfer(this, there, successor);
+        }
+    }
+
+    @Command(
+            name = "set-copies",
+            description = "Sets on how many members a group lives.",
+            footer = {
+                "",
+                "A group on all members becomes a placed one, and stays one. The planner then",
+                "adds or removes replicas, one at a time. Group 1 is always on all members.",
+                "",
+                "Examples:",
+                "  kvctl group set-copies orders 3"
+            })
+    static final class SetCopies extends Named {
+
+        @Parameters(index = "1", paramLabel = "N", description = "From 1 to 7.")
+        private int copies;
+
+        @Override
+        protected int run(KvClient client) throws IOException {
+            checkRange("N", copies, 1, COPIES_MAX);
+            int group = number(client);
+            Header header = client.placement().setCopies(group, copies).header();
+            return print(
+                    "set the copies of group "
+                            + group
+                            + " to "
+                            + copies
+                            + ": see 'kvctl placement'",
+                    json -> json.field("number", group).field("copies", copies).header(header));
         }
     }
 }

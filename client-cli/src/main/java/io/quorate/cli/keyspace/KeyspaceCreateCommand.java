@@ -1,5 +1,6 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.cli.group.GroupCommand;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
@@ -21,6 +22,7 @@ import java.util.Optional;
             "Examples:",
             "  kvctl keyspace create orders --max-keys 100000",
             "  kvctl keyspace create events --group new",
+            "  kvctl keyspace create logs --group new --copies 3",
             "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2",
             "  kvctl keyspace create carts --replication quorum --replicas n1,n2",
             "  kvctl keyspace create views --replication quorum --conflict counter"
@@ -52,8 +54,9 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
             names = "--copies",
             paramLabel = "N",
             description =
-                    "With quorum: how many members hold the keys, 1 to 5. Default: 3,"
-                            + " or all if they are fewer")
+                    "How many members hold the keys. With '--group new': 1 to 7, and by default"
+                            + " all members. With quorum: 1 to 5, and by default 3, or all if"
+                            + " they are fewer.")
     private Optional<Integer> copies;
 
     @Option(
@@ -116,13 +119,14 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
             rejectEmpty("--replicas", replicas);
             return keyspaces.createQuorum(name, options.limits(), ringSettings(), replicas);
         }
-        rejectOptions(
-                "without '--replication quorum'",
-                "--copies",
-                "--r",
-                "--w",
-                "--conflict",
-                "--replicas");
+        if (copies.isPresent() && !group.equals("new"))
+            throw usageError(
+                    "--copies has no effect without '--replication quorum' or '--group new'");
+        rejectOptions("without '--replication quorum'", "--r", "--w", "--conflict", "--replicas");
+        if (copies.isPresent()) {
+            checkRange("--copies", copies.get(), 1, GroupCommand.COPIES_MAX);
+            return keyspaces.createPlaced(name, options.limits(), copies.get(), engine);
+        }
         if (group.equals("new")) return keyspaces.createInNewGroup(name, options.limits(), engine);
         if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
         rejectOptions("without '--group new'", "--engine");

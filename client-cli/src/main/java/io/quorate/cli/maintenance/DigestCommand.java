@@ -6,6 +6,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
+import io.quorate.cli.status.PlacedGroups;
 import io.quorate.client.DigestComparison;
 import io.quorate.client.DigestComparison.MemberDigest;
 import io.quorate.client.DigestComparison.State;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeSet;
 
 @Command(
         name = "digest",
@@ -66,9 +68,10 @@ public final class DigestCommand extends KeyspaceScopedCommand {
     private List<KvClient> groups(KvClient client) {
         if (namesKeyspace()) return List.of(inGroup(client));
         try {
-            return client.groups().list().groups().stream()
-                    .map(group -> client.inGroup(group.number()))
-                    .toList();
+            var numbers = new TreeSet<Integer>();
+            client.groups().list().groups().forEach(group -> numbers.add(group.number()));
+            PlacedGroups.of(client).forEach(group -> numbers.add(group.number()));
+            return numbers.stream().map(client::inGroup).toList();
         } catch (KvException why) {
             if (why.reason() != Reason.UNSUPPORTED) throw why;
             return List.of(client); // The cluster runs a release that has no groups.

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
             MemberListCommand.class,
             MemberCanStopCommand.class,
             MemberCommand.Add.class,
+            MemberDrainCommand.class,
             MemberCommand.Remove.class,
             MemberCommand.Replace.class,
             MemberCommand.Promote.class,

@@ -65,4 +65,8 @@ public final class Text {
         }
         return line.toString();
     }
+
+    public static String size(long bytes) {
+        return String.format(Locale.ROOT, "%.1f MiB", bytes / 1024.0 / 1024.0);
+    }
 }

@@ -9,6 +9,7 @@ import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
+import io.quorate.client.Placement;
 import io.quorate.client.core.Reason;
 
 import java.util.ArrayList;
@@ -51,8 +52,14 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
             problems.addAll(problems(member.id(), cluster, confirmed));
             if (cluster.statusOf(member.id()).isPresent()) reachable.add(member.id());
         }
-        for (GroupView group : GroupView.fetch(client, cluster)) {
-            if (group.number() != Groups.FIRST) problems.addAll(problems(group, reachable));
+        List<GroupView> groups = GroupView.fetch(client, cluster);
+        boolean areOnAll =
+                groups.stream().allMatch(group -> group.byMember().keySet().containsAll(reachable));
+        List<Placement.Group> placed = areOnAll ? List.of() : PlacedGroups.of(client);
+        for (GroupView group : groups) {
+            if (group.number() == Groups.FIRST) continue;
+            List<String> holders = PlacedGroups.replicas(placed, group.number()).orElse(reachable);
+            problems.addAll(problems(group, holders.stream().filter(reachable::contains).toList()));
         }
         return new ClusterHealth(serves, leader, problems.stream().distinct().toList());
     }

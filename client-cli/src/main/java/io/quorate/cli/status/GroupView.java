@@ -4,6 +4,7 @@ import io.quorate.cli.base.Futures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
 import io.quorate.client.GroupList;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
@@ -102,7 +103,7 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
                     Long.toString(best.term()),
                     Long.toString(best.revision()),
                     Long.toString(group.lag()),
-                    TopView.size(best.storeBytes()));
+                    Text.size(best.storeBytes()));
         }
         return table;
     }

@@ -4,6 +4,7 @@ import io.quorate.cli.base.GlobalOptions;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
+import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
@@ -77,6 +78,21 @@ public record MemberStatuses(List<Row> rows) {
         if (!cluster.anyResponded() || !byDefault) return cluster;
         return new MemberStatuses(
                 cluster.rows.stream().filter(one -> !cluster.isNoMember(one)).toList());
+    }
+
+    /** Like {@code fetch}, for a client of a group. Of a placed group, asks only the replicas. */
+    public static MemberStatuses ofGroup(KvClient there, int group, List<String> endpoints) {
+        Optional<List<String>> replicas = PlacedGroups.replicas(PlacedGroups.of(there), group);
+        if (replicas.isEmpty()) return fetch(there, endpoints);
+        Stream<Row> holders =
+                fetch(there.inGroup(Groups.FIRST), endpoints).members().stream()
+                        .filter(one -> replicas.get().contains(one.id()));
+        return new MemberStatuses(
+                all(
+                        holders.map(
+                                one ->
+                                        requestStatus(
+                                                one.through(there), one.id(), one.address()))));
     }
 
     /** Like {@code fetch}, but throws a {@code KvException} if no member answers. */

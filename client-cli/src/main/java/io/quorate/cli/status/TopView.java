@@ -2,6 +2,7 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
 import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.MemberStatus;
 
@@ -84,8 +85,8 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
         new MemberTable(cluster)
                 .progress()
                 .column("ENTRIES/S", (row, _) -> rate(row.id()).map(TopView::decimal).orElse(""))
-                .column("JOURNAL", (_, status) -> size(status.journalBytes()))
-                .column("STORE", (_, status) -> size(status.storeBytes()))
+                .column("JOURNAL", (_, status) -> Text.size(status.journalBytes()))
+                .column("STORE", (_, status) -> Text.size(status.storeBytes()))
                 .column("ANSWER", (row, _) -> decimal(row.nanos() / 1e6) + " ms")
                 .address()
                 .build()
@@ -99,10 +100,6 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
 
     static String decimal(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
-    }
-
-    static String size(long bytes) {
-        return decimal(bytes / 1024.0 / 1024.0) + " MiB";
     }
 
     /** Writes the view as JSON. Fields shared with {@code kvctl status} have the same names. */

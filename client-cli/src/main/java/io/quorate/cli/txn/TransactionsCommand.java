@@ -1,11 +1,14 @@
 package io.quorate.cli.txn;
 
 import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.Futures;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
+import io.quorate.cli.status.MemberStatuses;
+import io.quorate.cli.status.PlacedGroups;
 import io.quorate.client.KvClient;
 import io.quorate.client.Transactions;
 
@@ -14,6 +17,8 @@ import picocli.CommandLine.Command;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 @Command(
@@ -39,7 +44,7 @@ public final class TransactionsCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            List<Transactions.Open> open = client.transactions().list().transactions();
+            List<Transactions.Open> open = open(client);
             if (wantsJson()) {
                 for (Transactions.Open txn : open) printJson(json -> fields(json, txn));
             } else if (open.isEmpty()) {
@@ -56,6 +61,24 @@ public final class TransactionsCommand extends CommandGroup {
                 table.print(streams());
             }
             return ExitCode.DONE;
+        }
+
+        /** With placed groups, no one member knows all transactions. */
+        private List<Transactions.Open> open(KvClient client) {
+            if (PlacedGroups.of(client).isEmpty())
+                return client.transactions().list().transactions();
+            var asked =
+                    MemberStatuses.require(client, globals().endpoints()).members().stream()
+                            .map(
+                                    member ->
+                                            member.through(client)
+                                                    .transactions()
+                                                    .listAsync(member.address()))
+                            .toList();
+            Map<String, Transactions.Open> byId = new TreeMap<>();
+            for (Transactions.OpenList list : Futures.successful(asked))
+                list.transactions().forEach(txn -> byId.putIfAbsent(txn.id(), txn));
+            return List.copyOf(byId.values());
         }
 
         private static void fields(Json json, Transactions.Open txn) {

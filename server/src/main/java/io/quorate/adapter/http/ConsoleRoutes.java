@@ -63,6 +63,7 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
                     script("keys.js"),
                     script("members.js"),
                     script("rings.js"),
+                    script("placement.js"),
                     script("standby.js"),
                     script("transactions.js"),
                     script("session.js"),

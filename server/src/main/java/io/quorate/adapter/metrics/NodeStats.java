@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.placement.PlacementStatus;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
@@ -19,7 +20,8 @@ public record NodeStats(
         List<RingSample> rings,
         SwimStatus liveness,
         TxnStats txns,
-        StandbyStatus standby) {
+        StandbyStatus standby,
+        PlacementStatus placement) {
 
     /** The most consensus groups that get per-group metrics; few enough for a person to read. */
     private static final int TOP_GROUPS_MAX = 10;

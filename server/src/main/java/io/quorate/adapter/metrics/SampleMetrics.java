@@ -9,6 +9,7 @@ import io.quorate.core.swim.MemberLiveness;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.api.InFlightStats;
 import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.placement.PlacementStatus;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
@@ -35,6 +36,7 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         corruption();
         transactions();
         standby();
+        placement();
         liveness();
         disk();
         stores();
@@ -263,6 +265,37 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
                 "fenced",
                 "1 while this node is frozen, fenced, or stopped by the standby timeout",
                 now -> now.fence().isPresent());
+    }
+
+    private void placement() {
+        var all = of("quorate.placement.", now -> now.stats().placement());
+        all.gauge("groups", "Placed groups in the cluster", now -> now.groups().size());
+        all.gauge(
+                "groups.under.replicated",
+                "Those with fewer replicas up than copies",
+                now -> now.count(PlacementStatus.Group::lacksCopies));
+        all.gauge(
+                "groups.without.leader",
+                "Those for which no node that is up reports a leader",
+                now -> now.count(group -> group.leader().isEmpty()));
+        all.gauge(
+                "groups.blocked",
+                "Those that need a move and cannot have it now",
+                now -> now.count(group -> group.obstacle().isPresent()));
+        all.gauge(
+                "moves",
+                "Open moves of replicas",
+                now -> now.count(group -> group.move().isPresent()));
+        all.gauge(
+                "oldest.move.seconds",
+                "For how long this node has known the oldest open move",
+                now ->
+                        now.groups().stream()
+                                        .flatMap(group -> group.move().stream())
+                                        .mapToLong(PlacementStatus.Move::ageNanos)
+                                        .max()
+                                        .orElse(0)
+                                / 1e9);
     }
 
     private void liveness() {

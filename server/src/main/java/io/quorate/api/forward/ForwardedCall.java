@@ -12,11 +12,13 @@ import io.grpc.protobuf.StatusProto;
 import io.netty.channel.EventLoop;
 import io.quorate.auth.Permit;
 import io.quorate.call.AccessErrors;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
+import io.quorate.v1.ErrorReason;
 import io.quorate.wire.GroupHeader;
 
 import java.util.Optional;
@@ -59,6 +61,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private Optional<Failure> earlyEndCause = Optional.empty();
 
     private Runnable onEnd = () -> {};
+    private boolean isRead;
+    private boolean hidesRedirects;
 
     /**
      * Begins to forward a call to a member that need not be the leader. {@code unreachable} gives
@@ -96,6 +100,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         return client.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
     }
 
+    /** Notes that the call changes nothing. Without a response, it then fails as "not done". */
+    void markAsRead() {
+        isRead = true;
+    }
+
+    /** Turns a redirect into "no leader", which every client retries. Moves make those common. */
+    void hideRedirects() {
+        hidesRedirects = true;
+    }
+
     private void checkConnected() {
         if (!sendTracer.wasSent) cancel("no connection to the leader");
     }
@@ -113,6 +127,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
      * sending the error. Otherwise the client would assume that those requests had no effect.
      */
     void endEarly(Failure why) {
+        if (isRead && !isCancelled) cancel("this member ends the call");
         if (!isOpen) return;
         earlyEndCause = Optional.of(why);
         onHalfClose();
@@ -176,11 +191,19 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         } else if (AccessErrors.isNotMember(status)) {
             // The leader says this node was removed from the cluster, so send the client elsewhere.
             Responses.refuse(client, unreachable.get());
+        } else if (hidesRedirects && isRedirect(status, trailers)) {
+            Responses.refuse(client, failures.of(new Failure.NotLeader(Optional.empty())));
         } else if (status.isOk() || isTyped(status, trailers)) {
             client.close(status, trailers);
         } else {
             Responses.refuse(client, refusal(status));
         }
+    }
+
+    private static boolean isRedirect(Status status, Metadata trailers) {
+        return status.getCode() == ApiError.NOT_LEADER.code()
+                && GrpcErrors.detailOf(status.asRuntimeException(trailers)).getReason()
+                        == ErrorReason.NOT_LEADER;
     }
 
     private static boolean isTyped(Status status, Metadata trailers) {
@@ -195,7 +218,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
-        if (!sendTracer.wasSent || isOlderRelease) return unreachable.get();
+        if (!sendTracer.wasSent || isOlderRelease || isRead) return unreachable.get();
         if (!isUnary()) return status.asRuntimeException();
         String lost = "this member has handed the request on to " + target.leader();
         return failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer"));

@@ -154,7 +154,7 @@ record ClusterService(GroupContext group, StatusBuilder description, MembershipS
             ResponseHeader header, Optional<NodeId> leader) {
         return TransferLeadershipResponse.newBuilder()
                 .setHeader(header)
-                .setLeader(leader.map(NodeId::name).orElse(""))
+                .setLeader(leader.map(NodeId::node).map(NodeId::name).orElse(""))
                 .build();
     }
 
@@ -200,7 +200,7 @@ record ClusterService(GroupContext group, StatusBuilder description, MembershipS
         return ids;
     }
 
-    private static NodeId id(String name) {
+    static NodeId id(String name) {
         if (NodeId.isValid(name)) return new NodeId(name);
         throw GrpcErrors.invalid(
                 "a member's id has 1 to 64 characters: letters, digits, '.', '_' and '-'");

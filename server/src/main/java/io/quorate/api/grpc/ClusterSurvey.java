@@ -7,6 +7,8 @@ import io.quorate.core.directory.RingAvailability;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.v1.Group;
 import io.quorate.v1.ListGroupsResponse;
 import io.quorate.v1.Role;
@@ -92,6 +94,17 @@ final class ClusterSurvey {
                                         hasLeader,
                                         up,
                                         caughtUp));
+    }
+
+    /** The availability of a placed group that no node has reported. */
+    GroupAvailability ofSilent(ReplicaSet set) {
+        return new GroupAvailability(
+                NodeId.nodesOf(set.replicas()),
+                new TreeSet<>(),
+                Members.MAJORITY,
+                false,
+                up(),
+                new TreeSet<>());
     }
 
     /**

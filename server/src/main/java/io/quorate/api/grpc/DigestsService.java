@@ -51,7 +51,7 @@ record DigestsService(GroupContext context) implements DigestsGrpc.AsyncService 
     private static MemberDigest member(DigestReport report) {
         var member =
                 MemberDigest.newBuilder()
-                        .setNode(report.node().name())
+                        .setNode(report.node().node().name())
                         .setVoter(report.weight() == DigestReport.Weight.VOTER);
         return switch (report.result()) {
             case Result.Computed comes ->

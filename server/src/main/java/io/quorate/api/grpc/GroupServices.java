@@ -43,6 +43,7 @@ import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
+import io.quorate.v1.PlacementGrpc;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.RolesGrpc;
 import io.quorate.v1.StandbyGrpc;
@@ -118,7 +119,7 @@ final class GroupServices {
                 MaintenanceGrpc.bindService(maintenance),
                 DigestsGrpc.bindService(new DigestsService(context)));
 
-        // Only the metadata group (group 1) gets these services: users, roles, standby sites.
+        // Only the metadata group (group 1) gets these services: users, placement, sites.
         if (group.id().isFirst()) {
             Function<Member, Optional<Channel>> dial =
                     leader -> channels.channelTo(leader.id(), leader.address());
@@ -131,6 +132,9 @@ final class GroupServices {
             services.add(AuthGrpc.bindService(auth));
             services.add(UsersGrpc.bindService(new UsersService(changes)));
             services.add(RolesGrpc.bindService(new RolesService(changes)));
+            services.add(
+                    PlacementGrpc.bindService(
+                            new PlacementService(context, group, local, placement)));
             services.add(StandbyGrpc.bindService(new StandbyService(context, description, local)));
         }
         Runnable stop =
@@ -141,7 +145,7 @@ final class GroupServices {
                     leases.stop();
                     placement.ended();
                 };
-        calls = new GroupCalls(services, Optional.of(forwarder), stop);
+        calls = new GroupCalls(services, Optional.of(forwarder), group::hasVote, stop);
     }
 
     /** The services of a ring. Every member serves them, whether it is a replica or not. */
@@ -159,7 +163,7 @@ final class GroupServices {
                         new RingKvService(replies, node.memory(), node.calls()).bindService(),
                         new RingKeyspaceService(ring, replies).bindService(),
                         MaintenanceGrpc.bindService(maintenance));
-        return new GroupCalls(services, Optional.empty(), maintenance::stop);
+        return new GroupCalls(services, Optional.empty(), () -> true, maintenance::stop);
     }
 
     private static GroupContext contextOf(ServiceContext node, ServedGroup group) {

@@ -60,7 +60,7 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
                 .setKeyspace(home.map(found -> found.keyspace().name()).orElse(""))
                 .setEngine(group.engine().word())
                 .setRole(StatusBuilder.role(engineView.role()))
-                .setLeader(engineView.leader().map(NodeId::name).orElse(""))
+                .setLeader(engineView.leader().map(NodeId::node).map(NodeId::name).orElse(""))
                 .setTerm(engineView.round())
                 .setRevision(group.state().revision())
                 .setCommitIndex(engineView.commitIndex())
@@ -69,7 +69,10 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
                 .addAllVoters(names(members.voters()))
                 .addAllJointVoters(names(jointVoters(members)))
                 .setWriteQuorum(members.writeQuorum())
-                .setWhyBehind(whyBehind(engineView, cluster))
+                .setWhyBehind(
+                        home.flatMap(KeyspaceLocation::placed).isPresent()
+                                ? ""
+                                : whyBehind(engineView, cluster))
                 .build();
     }
 
@@ -93,6 +96,6 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
     }
 
     static List<String> names(Collection<NodeId> nodes) {
-        return nodes.stream().map(NodeId::name).toList();
+        return nodes.stream().map(NodeId::node).map(NodeId::name).toList();
     }
 }

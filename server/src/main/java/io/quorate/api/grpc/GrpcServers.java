@@ -27,6 +27,7 @@ import io.quorate.api.Router;
 import io.quorate.api.etcd.EtcdApi;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.MemberForwarder;
+import io.quorate.api.forward.ReplicaForwarder;
 import io.quorate.api.http.HttpGateway;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.api.users.RootAccount;
@@ -266,6 +267,8 @@ public final class GrpcServers {
                 context.access().rights(),
                 context.links().directory(),
                 members,
+                new ReplicaForwarder(
+                        channels, local.placement().reports(), context.links()::connectedMember),
                 nodeServices);
     }
 
@@ -365,7 +368,7 @@ public final class GrpcServers {
         groups.add(ring.id(), GroupServices.ofRing(context, ring, snapshots));
     }
 
-    /** Stops serving a group that was deleted. Call on the event loop. */
+    /** Stops serving a group that was deleted or has moved. Call on the event loop. */
     public void drop(GroupId group) {
         groups.remove(group);
         context.access().remove(group);

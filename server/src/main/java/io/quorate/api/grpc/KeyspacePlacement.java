@@ -9,6 +9,7 @@ import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Observers;
+import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
@@ -17,12 +18,17 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.planner.ClusterState;
+import io.quorate.core.planner.NodeLoads;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.StoreCapacity;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.placement.NodeReports;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
@@ -31,6 +37,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -51,13 +59,15 @@ final class KeyspacePlacement {
     private final LocalGroups localGroups;
     private final GrpcErrors failures;
     private final PeerDirectory peers;
+    private final String ownSite;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-    /** The number of keyspace creations that are proposed but not yet answered. */
-    private int pendingCreations;
+    /** The routes of the keyspace creations that are proposed but not yet answered. */
+    private final List<Route> pendingCreations = new ArrayList<>();
 
     KeyspacePlacement(ServiceContext node, ServedGroup group, GrpcErrors failures) {
         this.peers = node.links().directory();
+        this.ownSite = node.links().self().site();
         this.loop = node.loop();
         this.group = group;
         this.localGroups = node.localGroups();
@@ -73,6 +83,42 @@ final class KeyspacePlacement {
         Members members = group.engineView().members();
         if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
         return members.founders();
+    }
+
+    /** Throws a gRPC error unless the cluster can have placed groups. */
+    void requirePlacement() {
+        requireVersion("placement", ClusterVersion.WITH_PLACEMENT);
+        var sites = new TreeSet<>(localGroups.directory().sites().names());
+        sites.add(ownSite);
+        for (NodeId member : group.engineView().members().ids())
+            Optional.ofNullable(peers.sites().get(member)).ifPresent(sites::add);
+        if (sites.size() > 1) throw ApiError.UNFIT_CHANGE.notDone(PlacementRules.ONE_SITE_ONLY);
+    }
+
+    /** Chooses the nodes of a new placed group. Throws a gRPC error if too few can take it. */
+    Route.InGroup newPlacedGroup(EngineKind engine, int copies) {
+        requirePlacement();
+        ClusterState cluster = localGroups.placement().clusterState();
+        Requests.check(PlacementRules.whyInvalidCopies(copies, cluster.members()));
+        var loads = new NodeLoads(cluster);
+        pendingCreations.forEach(route -> loads.reserve(nodesOf(route)));
+        List<NodeId> nodes = loads.placeNewGroup(copies);
+        if (nodes.size() == copies)
+            return Route.InGroup.placedOn(engine, copies, nodes).inEpoch(cluster.members().epoch());
+        throw ApiError.UNFIT_CHANGE.notDone(
+                "only "
+                        + nodes.size()
+                        + " of the members can take one of "
+                        + copies
+                        + " copies: "
+                        + loads.whyNone(nodes, 0));
+    }
+
+    /** The nodes that hold a store of a group or ring. */
+    private SortedSet<NodeId> nodesOf(Route route) {
+        return route instanceof Route.InGroup its && its.placed().isPresent()
+                ? its.placed().get().nodes()
+                : group.engineView().members().ids();
     }
 
     /** The replicas and settings of a new quorum keyspace. Throws a gRPC error if invalid. */
@@ -92,24 +138,26 @@ final class KeyspacePlacement {
 
     /**
      * Reserves capacity for a new group or ring until the call is answered. Throws a gRPC error if
-     * any member is at its limit, because each member holds every group and ring.
+     * one of the members that would hold it is at its limit.
      */
-    <T> StreamObserver<T> reserveCapacity(String name, StreamObserver<T> call) {
+    <T> StreamObserver<T> reserveCapacity(String name, Route route, StreamObserver<T> call) {
         if (group.state().keyspaces().named(name).isPresent()) return call;
-        int stores = 1 + group.state().directory().locations().size() + pendingCreations;
-        for (NodeId member : group.engineView().members().ids()) {
+        List<Route> routes = new ArrayList<>(pendingCreations);
+        group.state().directory().locations().forEach(location -> routes.add(location.route()));
+        for (NodeId member : nodesOf(route)) {
+            long stores = 1 + routes.stream().filter(its -> nodesOf(its).contains(member)).count();
             StoreCapacity capacity = peers.capacity(member);
             if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
                 throw ApiError.KEYSPACE_FULL.notDone(capacity.explain(member));
         }
-        pendingCreations++;
+        pendingCreations.add(route);
         return Observers.of(
                 created -> {
-                    pendingCreations--;
+                    pendingCreations.remove(route);
                     Responses.send(call, created);
                 },
                 refusal -> {
-                    pendingCreations--;
+                    pendingCreations.remove(route);
                     call.onError(refusal);
                 });
     }
@@ -158,6 +206,35 @@ final class KeyspacePlacement {
                 .map(KeyspaceLocation::keyspace);
     }
 
+    /**
+     * The keyspace with this name, if group 1 must delete it in place of a group. That holds for a
+     * quorum keyspace, and for a placed group most of whose nodes were removed from the cluster.
+     */
+    Optional<Keyspace> deletedByDirectory(String name) {
+        Predicate<ReplicaSet> isLost =
+                set ->
+                        2
+                                        * NodeId.nodesOf(set.replicas()).stream()
+                                                .filter(
+                                                        group.engineView().members().ids()
+                                                                ::contains)
+                                                .count()
+                                <= set.replicas().size();
+        return quorumKeyspace(name)
+                .or(
+                        () ->
+                                localGroups
+                                        .directory()
+                                        .named(name)
+                                        .filter(
+                                                home ->
+                                                        group.id().isFirst()
+                                                                && home.placed()
+                                                                        .filter(isLost)
+                                                                        .isPresent())
+                                        .map(KeyspaceLocation::keyspace));
+    }
+
     /** The protobuf description of a keyspace that is listed in this group's state. */
     io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
@@ -181,7 +258,7 @@ final class KeyspacePlacement {
 
     /**
      * All keyspaces of the cluster. The metadata group (group 1) lists their names. A keyspace's
-     * details come from the local replica of the group that stores the keyspace.
+     * details come from the local replica of its group, or else from that group's last report.
      */
     List<Keyspace> keyspaces() {
         Map<GroupId, ServedGroup> held =
@@ -189,10 +266,27 @@ final class KeyspacePlacement {
                         .collect(Collectors.toMap(ServedGroup::id, each -> each));
         List<Keyspace> all = new ArrayList<>();
         for (Keyspace listed : group.state().keyspaces().all()) {
-            ServedGroup home = held.getOrDefault(groupOf(listed), group);
-            home.state().keyspaces().named(listed.name()).ifPresent(all::add);
+            GroupId id = groupOf(listed);
+            ServedGroup home = held.getOrDefault(id, group);
+            Optional<ReplicaSet> elsewhere =
+                    localGroups
+                            .directory()
+                            .replicasOf(id)
+                            .filter(_ -> !held.containsKey(id) || !home.hasVote());
+            if (elsewhere.isPresent()) reported(listed, id, elsewhere.get()).ifPresent(all::add);
+            else home.state().keyspaces().named(listed.name()).ifPresent(all::add);
         }
         return all;
+    }
+
+    /** A keyspace with the limits and size that its group has reported; empty if it is deleted. */
+    private Optional<Keyspace> reported(Keyspace listed, GroupId id, ReplicaSet set) {
+        Optional<NodeReports.Leader> leader = localGroups.placement().reports().lastLeader(id, set);
+        if (leader.isEmpty()) return Optional.of(listed);
+        return leader.get()
+                .report()
+                .contents()
+                .map(its -> listed.with(its.limits()).with(its.usage()));
     }
 
     /** Delays the response to a keyspace's deletion until the client can reuse the name. */

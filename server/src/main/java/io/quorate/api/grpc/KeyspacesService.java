@@ -18,12 +18,12 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
-import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
+import io.quorate.v1.CreatePlacedKeyspaceRequest;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.KeyspaceResponse;
@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRecovery recovery)
         implements KeyspacesGrpc.AsyncService {
@@ -49,19 +50,40 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         if (request.getReplication() == Replication.QUORUM)
             createOutsideFirstGroup(
-                    request, members -> placement.newRing(request, members), responses);
+                    request,
+                    () -> placement.newRing(request, placement.placementMembers()),
+                    responses);
         else change(Permit.ofCall(), creation(request), request.getContext(), responses);
     }
 
     @Override
     public void createInNewGroup(
             CreateKeyspaceInNewGroupRequest request, StreamObserver<KeyspaceResponse> responses) {
-        if (request.getKeyspace().getReplication() == Replication.QUORUM)
-            throw GrpcErrors.invalid("a quorum keyspace has no consensus group");
+        requireConsensus(request.getKeyspace());
         createOutsideFirstGroup(
                 request.getKeyspace(),
-                members -> new Route.InGroup(placement.engine(request.getEngine()), members),
+                () ->
+                        new Route.InGroup(
+                                placement.engine(request.getEngine()),
+                                placement.placementMembers()),
                 responses);
+    }
+
+    @Override
+    public void createPlaced(
+            CreatePlacedKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        requireConsensus(request.getKeyspace());
+        createOutsideFirstGroup(
+                request.getKeyspace(),
+                () ->
+                        placement.newPlacedGroup(
+                                placement.engine(request.getEngine()), request.getCopies()),
+                responses);
+    }
+
+    private static void requireConsensus(CreateKeyspaceRequest request) {
+        if (request.getReplication() == Replication.QUORUM)
+            throw GrpcErrors.invalid("a quorum keyspace has no consensus group");
     }
 
     /**
@@ -70,15 +92,15 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
      */
     private void createOutsideFirstGroup(
             CreateKeyspaceRequest request,
-            Function<Members, Route> routeOf,
+            Supplier<Route> route,
             StreamObserver<KeyspaceResponse> responses) {
         Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
-                    var command =
-                            new Command.CreateRoutedKeyspace(
-                                    creation(request), routeOf.apply(placement.placementMembers()));
-                    var counted = placement.reserveCapacity(request.getName(), responses);
+                    var command = new Command.CreateRoutedKeyspace(creation(request), route.get());
+                    var counted =
+                            placement.reserveCapacity(
+                                    request.getName(), command.route(), responses);
                     Responses.checked(
                             counted, () -> change(permit, command, request.getContext(), counted));
                 };
@@ -121,7 +143,7 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                     else if (RingRequests.altersRing(request)) throw onlyForRings();
                     else change(permit, limits, request.getContext(), responses);
                 };
-        resolveName(request.getName(), responses, alter);
+        resolveName(request.getName(), placement::quorumKeyspace, responses, alter);
     }
 
     private static KeyspaceLimits.Alteration limitsOf(AlterKeyspaceRequest request) {
@@ -175,7 +197,7 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         var delayed = placement.afterNameIsFree(responses);
         IntConsumer delete =
                 id -> change(permit, new Command.DeleteKeyspace(id), request.getContext(), delayed);
-        resolveName(request.getName(), responses, delete);
+        resolveName(request.getName(), placement::deletedByDirectory, responses, delete);
     }
 
     @Override
@@ -184,13 +206,14 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         recovery.recover(request, responses);
     }
 
-    /**
-     * Resolves the name of a keyspace in this group. The metadata group also resolves the names of
-     * quorum keyspaces.
-     */
-    private void resolveName(String name, StreamObserver<?> responses, IntConsumer then) {
+    /** Resolves the name of a keyspace in this group, or of one that {@code others} finds. */
+    private void resolveName(
+            String name,
+            Function<String, Optional<Keyspace>> others,
+            StreamObserver<?> responses,
+            IntConsumer then) {
         Requests.check(Keyspaces.whyInvalidName(name));
-        group.names().with(placement::quorumKeyspace).resolve(name, responses, then);
+        group.names().with(others).resolve(name, responses, then);
     }
 
     private void change(

@@ -7,6 +7,7 @@ import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.node.PlacementReconciler;
 import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.txn.TxnDriver;
 
@@ -42,6 +43,10 @@ public record LocalGroups(
     /** The members' zones, as far as this node knows them. */
     Zones zones() {
         return reconciler.zones();
+    }
+
+    PlacementReconciler placement() {
+        return reconciler.placement();
     }
 
     TxnDriver txns() {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -94,7 +95,13 @@ record MembershipSafetyChecks(
                     then.accept(
                             impacts(
                                     survey,
-                                    group -> group.ofChange(cluster, target),
+                                    (id, group) ->
+                                            localGroups
+                                                    .directory()
+                                                    .replicasOf(id)
+                                                    .map(set -> group.ofChange(set, target))
+                                                    .orElseGet(
+                                                            () -> group.ofChange(cluster, target)),
                                     ring -> ring.ofChange(cluster, target, localGroups.zones())));
                 });
     }
@@ -114,7 +121,7 @@ record MembershipSafetyChecks(
                 whyStops.map(why -> new AvailabilityImpact(false, why));
         return impacts(
                 survey,
-                group -> timeout.orElseGet(() -> group.ofStop(stopped)),
+                (_, group) -> timeout.orElseGet(() -> group.ofStop(stopped)),
                 ring -> ring.ofStop(stopped));
     }
 
@@ -132,10 +139,19 @@ record MembershipSafetyChecks(
     /** The impact on each group and ring, starting with group 1. */
     private List<KeyspaceImpact> impacts(
             ClusterSurvey survey,
-            Function<GroupAvailability, AvailabilityImpact> onGroup,
+            BiFunction<GroupId, GroupAvailability, AvailabilityImpact> onGroup,
             Function<RingAvailability, AvailabilityImpact> onRing) {
         Function<GroupId, AvailabilityImpact> ofGroup =
-                id -> survey.of(id).map(onGroup).orElse(UNKNOWN);
+                id ->
+                        survey.of(id)
+                                .or(
+                                        () ->
+                                                localGroups
+                                                        .directory()
+                                                        .replicasOf(id)
+                                                        .map(survey::ofSilent))
+                                .map(group -> onGroup.apply(id, group))
+                                .orElse(UNKNOWN);
         List<KeyspaceImpact> impacts = new ArrayList<>();
         impacts.add(toWire(GroupId.FIRST, "", ofGroup.apply(GroupId.FIRST)));
         for (KeyspaceLocation home : localGroups.directory().locations()) {

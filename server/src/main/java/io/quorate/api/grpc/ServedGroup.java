@@ -2,6 +2,7 @@ package io.quorate.api.grpc;
 
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineKind;
@@ -18,9 +19,14 @@ import io.quorate.v1.ResponseHeader;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The parts of one consensus group that its services use. Access them only on the event loop. */
+/**
+ * The parts of one consensus group that its services use. Access them only on the event loop.
+ *
+ * @param self the id of this node's replica in the group
+ */
 public record ServedGroup(
         GroupId id,
+        NodeId self,
         EngineKind engine,
         EngineView engineView,
         ReplicaMailbox mailbox,
@@ -34,6 +40,10 @@ public record ServedGroup(
         return state.keyspaces()
                 .named(name)
                 .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
+    }
+
+    boolean hasVote() {
+        return engineView.members().hasVote(self);
     }
 
     ReplicaPosition position() {

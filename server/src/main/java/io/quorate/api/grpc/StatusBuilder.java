@@ -44,7 +44,7 @@ record StatusBuilder(
                         .setBuildCommit(BuildCommit.current().orElse(""))
                         .setEngine(group.engine().word())
                         .setRole(role(engine.role()))
-                        .setLeader(engine.leader().map(NodeId::name).orElse(""))
+                        .setLeader(engine.leader().map(NodeId::node).map(NodeId::name).orElse(""))
                         .setCommitIndex(engine.commitIndex())
                         .setAppliedIndex(state.applied().index())
                         .setLastIndex(engine.lastIndex())
@@ -60,7 +60,8 @@ record StatusBuilder(
                         .setClusterVersion(state.clusterVersion())
                         .setDigest(ByteString.copyFrom(state.digest().encode().toArray()));
         for (var member : members.members()) response.addMembers(describe(member, engine));
-        for (NodeId removed : members.removed()) response.addRemovedIds(removed.name());
+        if (localGroups.directory().replicasOf(group.id()).isEmpty())
+            members.removed().forEach(removed -> response.addRemovedIds(removed.name()));
         if (group.id().isFirst()) response.addAllProblems(localGroups.problems().get());
         return response.build();
     }
@@ -93,16 +94,17 @@ record StatusBuilder(
     }
 
     private Member describe(io.quorate.core.engine.Member member, EngineStatus engine) {
-        NodeId id = member.id();
+        NodeId id = member.id().node();
         LocalNodeInfo self = links.self();
         PeerDirectory directory = links.directory();
         var description =
                 Member.newBuilder()
                         .setId(id.name())
-                        .setPeerAddress(member.address())
+                        .setPeerAddress(
+                                member.address().isEmpty() ? peerAddress(id) : member.address())
                         .setClientAddress(clientAddress(id))
                         .setZone(localGroups.zones().of(id))
-                        .setLearner(engine.members().learners().contains(id))
+                        .setLearner(engine.members().learners().contains(member.id()))
                         .setStanding(standing(member.now()))
                         .setNext(standing(member.next()));
         if (id.equals(self.node())) {
@@ -116,7 +118,7 @@ record StatusBuilder(
             description
                     .setConnected(directory.isConnected(id))
                     .setLiveness(liveness(directory.probes().on(id)))
-                    .setMatchIndex(engine.matchIndexes().getOrDefault(id, 0L))
+                    .setMatchIndex(engine.matchIndexes().getOrDefault(member.id(), 0L))
                     .setIncarnation(member.incarnation().orElse(directory.incarnation(id)))
                     .setClusterVersionMax(directory.clusterVersion(id));
         }
@@ -129,6 +131,19 @@ record StatusBuilder(
                     .setErrorMicros(offset.get().error());
         }
         return description.build();
+    }
+
+    /** A node's address in group 1. The members of a placed group have none of their own. */
+    private String peerAddress(NodeId node) {
+        return localGroups
+                .groups()
+                .get()
+                .getFirst()
+                .engineView()
+                .members()
+                .find(node)
+                .map(io.quorate.core.engine.Member::address)
+                .orElse("");
     }
 
     private static Liveness liveness(MemberLiveness verdict) {

@@ -60,6 +60,8 @@ final class EffectiveConfig {
             case ID -> config.id();
             case DATA_DIR -> config.node().dataDir();
             case ZONE -> config.node().zone();
+            case HOST -> config.node().host();
+            case REPAIR_AFTER -> cluster.repairAfter();
             case SITE -> config.node().site();
             case STANDBY_TIMEOUT ->
                     config.node().standbyTimeout().map(time -> time.isPositive() ? time : "off");

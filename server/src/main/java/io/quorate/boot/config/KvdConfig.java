@@ -39,11 +39,17 @@ public record KvdConfig(
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
      * @param zone empty if none is set
+     * @param host the machine's name; empty if none is set
      * @param standbyTimeout the node stops serving if a majority of any one site has not answered
      *     for this long; zero for no limit, empty to keep the cluster's current value
      */
     public record Node(
-            NodeId id, Path dataDir, String zone, String site, Optional<Duration> standbyTimeout) {}
+            NodeId id,
+            Path dataDir,
+            String zone,
+            String host,
+            String site,
+            Optional<Duration> standbyTimeout) {}
 
     /**
      * Which cluster this node belongs to, and how it first enters it.
@@ -57,6 +63,7 @@ public record KvdConfig(
      * @param restoreFrom the saved snapshot with which all first members begin at their first
      *     start; empty if there is none, or if the node has already begun
      * @param newClusterWait how long a member with a new data directory waits for silent members
+     * @param repairAfter how long a member must be silent until its replicas are made again
      */
     public record Cluster(
             String name,
@@ -64,10 +71,12 @@ public record KvdConfig(
             SortedMap<NodeId, Address> initialMembers,
             List<Address> join,
             Optional<Path> restoreFrom,
-            Duration newClusterWait) {
+            Duration newClusterWait,
+            Duration repairAfter) {
 
         private Cluster withId(long another) {
-            return new Cluster(name, another, initialMembers, join, restoreFrom, newClusterWait);
+            return new Cluster(
+                    name, another, initialMembers, join, restoreFrom, newClusterWait, repairAfter);
         }
     }
 

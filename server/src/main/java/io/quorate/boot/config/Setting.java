@@ -26,8 +26,14 @@ enum Setting {
     ZONE(
             Group.NODE,
             "NAME",
-            "The rack or availability zone of this node. The copies of a quorum keyspace go to"
-                    + " different zones. Default: one zone for all nodes that name none."),
+            "The rack or availability zone of this node. The copies of a quorum keyspace or a"
+                    + " placed group go to different zones."
+                    + " Default: one zone for all nodes that name none."),
+    HOST(
+            Group.NODE,
+            "NAME",
+            "The machine that this node runs on. The copies of a placed group go to"
+                    + " different machines. Default: the host of the peer address."),
     SITE(
             Group.NODE,
             "NAME",
@@ -51,6 +57,12 @@ enum Setting {
             "H:P,...",
             "Client addresses of members of a running cluster. This new node waits until `kvctl"
                     + " member add` adds it. Use this flag instead of --initial-cluster."),
+    REPAIR_AFTER(
+            Group.CLUSTER,
+            "DURATION",
+            "10m",
+            "How long a member must be silent until its replicas of placed groups are made"
+                    + " again on other members. The value of group 1's leader counts."),
     RESTORE_FROM(
             Group.CLUSTER,
             "FILE",

@@ -50,12 +50,14 @@ final class SettingsReader {
         var operation = readOperation();
         var dataDir = read(Setting.DATA_DIR, SettingParsers::directory);
         String zone = read(Setting.ZONE, SettingParsers::name).orElse("");
+        String host = read(Setting.HOST, SettingParsers::name).orElse("");
         String site = value(Setting.SITE, SettingParsers::name);
         var standbyTimeout = read(Setting.STANDBY_TIMEOUT, SettingParsers::standbyTimeout);
         var election = read(Setting.ELECTION_TIMEOUT, SettingParsers::electionTimeout);
         boolean hasLease = value(Setting.LEADER_LEASE, SettingParsers::isOn);
         var heartbeat = read(Setting.HEARTBEAT, SettingParsers::heartbeat);
         Duration wait = value(Setting.NEW_CLUSTER_WAIT, SettingParsers::longWait);
+        Duration repairAfter = value(Setting.REPAIR_AFTER, SettingParsers::longWait);
         if (election.isPresent() && heartbeat.isPresent()) {
             checkTimes(election.get(), heartbeat.get());
         }
@@ -81,12 +83,18 @@ final class SettingsReader {
 
         NodeId self = id.orElseThrow();
         Path directory = dataDir.orElse(Path.of("quorate-data", self.name()));
-        var node = new KvdConfig.Node(self, directory, zone, site, standbyTimeout);
+        var node = new KvdConfig.Node(self, directory, zone, host, site, standbyTimeout);
         var first = network.get().members();
         long clusterId = join.isPresent() ? 0 : KvdConfig.clusterId(name, first);
         var cluster =
                 new KvdConfig.Cluster(
-                        name, clusterId, first, join.orElse(List.of()), restoreFrom, wait);
+                        name,
+                        clusterId,
+                        first,
+                        join.orElse(List.of()),
+                        restoreFrom,
+                        wait,
+                        repairAfter);
         var consensus = new KvdConfig.Consensus(engine, election.get(), hasLease, heartbeat.get());
         var addresses = network.get().addresses();
         return Optional.of(

@@ -47,6 +47,7 @@ record NodeStatsJson(NodeId self, JsonText json) {
                 .forEach(this::transaction);
         json.endList().end();
         standby(stats.standby());
+        new PlacementJson(json).write(stats.placement());
     }
 
     private void standby(StandbyStatus status) {
@@ -96,7 +97,7 @@ record NodeStatsJson(NodeId self, JsonText json) {
                 .field("number", group.id().value())
                 .field("keyspace", group.keyspace())
                 .field("health", word(group.health()))
-                .field("leader", engine.leader().map(NodeId::name).orElse(""))
+                .field("leader", engine.leader().map(NodeId::node).map(NodeId::name).orElse(""))
                 .field("term", engine.round())
                 .field("revision", group.replica().revision())
                 .field("lag", group.lagEntries())

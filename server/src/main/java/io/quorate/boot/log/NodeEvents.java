@@ -100,6 +100,8 @@ public final class NodeEvents implements ReplicaObserver {
                         Kind.ELECTION,
                         "this node could not hand over the leadership to " + to + " in time");
             }
+            case Event.Removed(NodeId by) when !group.isFirst() ->
+                    log.info("{} reports that this node's replica was removed from the group", by);
             case Event.Removed(NodeId by) -> {
                 log.error(
                         "{} reports that this node was removed from the cluster: stop it once"

@@ -171,6 +171,15 @@ final class BackupReader implements AutoCloseable {
         directories.retire();
     }
 
+    /** Reads past the backup's current section, which is for other nodes. */
+    void skipPart(Manifest manifest) throws IOException {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        for (SnapshotFile next : manifest.files()) {
+            for (long left = next.bytes(); left > 0; left -= CHUNK_BYTES)
+                frame.readContent(chunk, (int) Math.min(CHUNK_BYTES, left));
+        }
+    }
+
     private boolean copy(StateDirectories directories, Bytes name, int index, SnapshotFile next)
             throws IOException {
         for (long at = 0; at < next.bytes(); at += CHUNK_BYTES) {

@@ -19,6 +19,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.RowWriter;
@@ -74,6 +75,7 @@ final class BackupRestorer {
     }
 
     private final NodeId self;
+    private final Members founders;
     private final BackupReader backup;
     private final long clusterId;
     private final StateOpener stateOpener;
@@ -87,7 +89,14 @@ final class BackupRestorer {
      */
     private final SortedMap<GroupId, SnapshotContents> saved = new TreeMap<>();
 
-    BackupRestorer(NodeId self, BackupReader backup, long clusterId, StateOpener stateOpener) {
+    /** {@code founders} are the new cluster's first members. */
+    BackupRestorer(
+            NodeId self,
+            Members founders,
+            BackupReader backup,
+            long clusterId,
+            StateOpener stateOpener) {
+        this.founders = founders;
         this.self = self;
         this.backup = backup;
         this.clusterId = clusterId;
@@ -149,13 +158,15 @@ final class BackupRestorer {
                     var stores = new RocksStores(states, NodeStorage.storeLimits(config));
                     return StateDirectories.open(FileStateDisk.open(states), stores, kind);
                 };
-        var restorer = new BackupRestorer(config.id(), backup, clusterId, stateOpener);
+        var restorer =
+                new BackupRestorer(
+                        config.id(), config.firstMembers(), backup, clusterId, stateOpener);
         RosterFile roster = restorer.restoreStates();
         if (!roster.directory().locations().isEmpty()) roster.write(dataDir);
         restorer.createJournal(FileDisk.open(journal), NodeStorage.journalLimits(config));
     }
 
-    /** Restores the states of all groups and rings. Returns the roster file, which lists them. */
+    /** Restores this node's groups and rings. Returns the roster file, which lists them. */
     RosterFile restoreStates() throws IOException {
         try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
             KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
@@ -165,7 +176,8 @@ final class BackupRestorer {
                 Optional<Manifest> part = backup.next();
                 if (part.isEmpty()) delete(location, first, directories);
                 else if (location.ring().isPresent()) restoreRing(location, part.get());
-                else restore(location, part.get());
+                else if (location.replicaOn(self).isPresent()) restore(location, part.get());
+                else backup.skipPart(part.get());
             }
             backup.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
@@ -233,7 +245,7 @@ final class BackupRestorer {
         backup.installPart(directories, part);
         var state = new KeyValueMachine(directories.live(), 0);
         saved.put(group, SnapshotContents.of(state));
-        if (!state.beginEpoch(clusterId) || !directories.flush()) throw diskFull();
+        if (!state.beginEpoch(clusterId, founders) || !directories.flush()) throw diskFull();
         return state;
     }
 

@@ -9,6 +9,7 @@ import io.quorate.boot.storage.PromotionFile;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.ForcedMembership;
@@ -89,9 +90,10 @@ public final class SoleSurvivor {
         var opener =
                 new GroupStorage.Opener(
                         config, storage.budgets(), StoreListener.NONE, storage.log());
-        for (KeyspaceLocation location : storage.roster().directory().locations()) {
+        for (Roster.Assignment replica : storage.roster().of(self).replicas()) {
+            KeyspaceLocation location = replica.location();
             if (!(location.route() instanceof Route.InGroup route)) continue;
-            var opened = opener.group(location, route, storage.roster().firstEpoch(route));
+            var opened = opener.group(replica, route, storage.roster().firstEpoch(route));
             opened.directories().close();
             var log = new GroupLog(location.group(), route.engine(), opened.recovered());
             if (!members(log.found).voters().contains(self))
@@ -230,6 +232,12 @@ public final class SoleSurvivor {
                             + by
                             + " knows it by another one): run --sole-survivor on a member that has"
                             + " its disk");
+        }
+        if (storage.roster().directory().hasPlacedGroups()) {
+            throw new StartupException(
+                    "the cluster has placed groups, whose replicas on other nodes would be"
+                            + " lost: save a snapshot with the members that are left, and restore"
+                            + " it");
         }
         refuseHole(found);
         if (found.base().index() == 0 && found.tail().isEmpty()) {

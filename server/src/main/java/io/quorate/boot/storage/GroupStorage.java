@@ -9,6 +9,7 @@ import io.quorate.core.CloseGuard;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
@@ -50,7 +51,7 @@ public record GroupStorage<S>(
         /** Reads logs directly from a journal, whose thread must not have started yet. */
         static LogSource in(Journal journal, NodeId self) {
             return (group, applied, members) -> {
-                if (members.isOnlyVoter(self)) journal.requireNoHole();
+                if (members.isOnlyVoter(members.idOn(self))) journal.requireNoHole();
                 return journal.recovered(group, applied).withMembers(members);
             };
         }
@@ -74,27 +75,27 @@ public record GroupStorage<S>(
 
         /** Opens any consensus group except group 1. Creates its initial state if missing. */
         public GroupStorage<KeyValueMachine> group(
-                KeyspaceLocation location, Route.InGroup route, long epoch)
+                Roster.Assignment replica, Route.InGroup route, long epoch)
                 throws IOException, JournalCorruptException {
-            Path path = pathOf(location);
+            Path path = pathOf(replica.log());
             Loader<KeyValueMachine> loader =
                     live -> {
-                        if (!InitialState.writeIfAbsent(live, location, epoch))
+                        if (!InitialState.writeIfAbsent(live, replica.location(), epoch))
                             throw new IOException("the store in " + path + " takes no writes");
-                        return load(live, route.firstMembers(config.id(), config.firstMembers()));
+                        return load(live, route.firstMembers(replica.id(), config.firstMembers()));
                     };
-            return open(location.group(), path, StateKind.KEY_VALUE, loader);
+            return open(replica.log(), path, StateKind.KEY_VALUE, loader);
         }
 
         public GroupStorage<Store> ring(KeyspaceLocation location)
                 throws IOException, JournalCorruptException {
             Loader<Store> loader =
                     live -> new Loaded<>(live, RingStore.applied(live), Members.NONE);
-            return open(location.group(), pathOf(location), StateKind.RING, loader);
+            return open(location.group(), pathOf(location.group()), StateKind.RING, loader);
         }
 
-        private Path pathOf(KeyspaceLocation location) {
-            return RosterFile.statePath(config.node().dataDir(), location.group());
+        private Path pathOf(GroupId number) {
+            return RosterFile.statePath(config.node().dataDir(), number);
         }
 
         private Loaded<KeyValueMachine> load(Store live, Members firstMembers) {

@@ -85,13 +85,13 @@ public record NodeStorage(
         // list of groups), before the rename was durable.
         FileDisk.fsync(directory.path());
         Optional<JournalBinding> known = JournalBinding.read(directory.path());
-        RosterFile roster = RosterFile.read(directory.path());
+        RosterFile roster = RosterFile.read(directory.path(), config.id());
         PromotionState promotion = PromotionFile.read(directory.path());
         FileDisk disk = FileDisk.open(directory.journal());
         var expected = expectedJournal(known, directory.knownPeers(), roster);
         Journal journal = Journal.open(disk, journalLimits(config), expected);
         try (var ofJournal = new CloseGuard(journal::close)) {
-            journal.registerGroups(roster.directory());
+            journal.registerGroups(roster.of(config.id()));
             ResourceBudgets budgets = ResourceBudgets.of(config, memory);
             GroupStorage.LogSource log = logSource(promotion, config, roster, journal);
             var opener = new GroupStorage.Opener(config, budgets, listener, log);

@@ -2,8 +2,10 @@ package io.quorate.boot.storage;
 
 import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
 
 import java.io.IOException;
@@ -38,9 +40,14 @@ public record RosterFile(Directory directory, long epoch) {
         return directory.firstEpoch(route, epoch);
     }
 
-    /** The directory that holds a group's state. Not for the metadata group (group 1). */
-    public static Path statePath(Path dataDir, GroupId group) {
-        return dataDir.resolve(GROUPS).resolve(Integer.toString(group.value()));
+    /** The replicas that a node holds by this file. */
+    public Roster of(NodeId node) {
+        return new Roster(directory, node);
+    }
+
+    /** The directory that holds a replica's state, by the number of its log. Not for group 1. */
+    public static Path statePath(Path dataDir, GroupId log) {
+        return dataDir.resolve(GROUPS).resolve(Integer.toString(log.value()));
     }
 
     public void write(Path dataDir) throws IOException {
@@ -56,13 +63,13 @@ public record RosterFile(Directory directory, long epoch) {
      * Reads the roster file. Throws if the file is corrupt, or if the disk holds a group that was
      * created after the file was written.
      */
-    static RosterFile read(Path dataDir) throws IOException {
+    static RosterFile read(Path dataDir, NodeId self) throws IOException {
         RosterFile roster =
                 ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir))
                         .map(RosterFile::parse)
                         .orElse(new RosterFile(Directory.EMPTY, 0));
         for (GroupId group : onDisk(dataDir)) {
-            if (group.compareTo(roster.directory.last()) > 0) throw corrupt(dataDir);
+            if (roster.of(self).isOlderThan(group)) throw corrupt(dataDir);
         }
         return roster;
     }
@@ -72,9 +79,9 @@ public record RosterFile(Directory directory, long epoch) {
         return new RosterFile(Directory.decode(encoded), Long.parseLong(parts.group(1)));
     }
 
-    /** The deleted groups whose files are still on the disk. */
-    public List<GroupId> endedOnDisk(Path dataDir) throws IOException {
-        return onDisk(dataDir).stream().filter(directory::hasEnded).toList();
+    /** The logs of deleted groups and retired replicas whose files are still on the disk. */
+    public List<GroupId> retiredOnDisk(Path dataDir, NodeId self) throws IOException {
+        return onDisk(dataDir).stream().filter(of(self)::isRetired).toList();
     }
 
     /** Deletes a group's directory. Its stores must be closed. */
@@ -87,7 +94,7 @@ public record RosterFile(Directory directory, long epoch) {
         if (!Files.isDirectory(dataDir.resolve(GROUPS))) return List.of();
         try (Stream<Path> found = Files.list(dataDir.resolve(GROUPS))) {
             return found.map(path -> path.getFileName().toString())
-                    .filter(name -> name.matches("[1-9][0-9]{0,8}"))
+                    .filter(name -> name.matches("[1-9][0-9]{0,8}|1[0-9]{9}"))
                     .map(name -> new GroupId(Integer.parseInt(name)))
                     .toList();
         }

@@ -72,6 +72,9 @@ public final class ClusterVersion {
     /** The version since which a ring sends several rows to a replica in one message. */
     public static final int WITH_RING_BATCHES = 9;
 
+    /** The version that added groups on some of the members. */
+    public static final int WITH_PLACEMENT = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

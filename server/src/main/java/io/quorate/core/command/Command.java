@@ -8,6 +8,7 @@ import io.quorate.core.access.Caller;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 
@@ -211,6 +212,9 @@ public sealed interface Command {
 
     /** Records a new assignment of members to sites. Exists since cluster version 8. */
     record SetSites(Sites sites) implements Internal {}
+
+    /** Changes where groups live. Exists since {@link ClusterVersion#WITH_PLACEMENT}. */
+    record ChangePlacement(PlacementChange change) implements Internal {}
 
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
 

@@ -11,12 +11,14 @@ import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -62,6 +64,7 @@ public final class CommandCodec {
     private static final int SET_RIGHTS = 43;
     private static final int BULK_DELETE = 44;
     private static final int SKIP_REVISIONS = 51;
+    private static final int CHANGE_PLACEMENT = 52;
 
     private static final int NO_FLAGS = 0;
 
@@ -138,6 +141,8 @@ public final class CommandCodec {
                     RingCodec.write(head(to, CHANGE_RING).varint(ring.value()), change);
             case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES));
             case Command.SetSites(Sites sites) -> sites.write(head(to, SET_SITES));
+            case Command.ChangePlacement(PlacementChange change) ->
+                    change.write(head(to, CHANGE_PLACEMENT));
             case Command.AlterKeyspace alter -> write(to, ALTER_KEYSPACE, alter);
             case Command.AlterRing alter -> {
                 write(to, ALTER_RING, alter.keyspace());
@@ -284,6 +289,7 @@ public final class CommandCodec {
             case CHANGE_RING -> new Command.ChangeRing(group(reader), RingCodec.change(reader));
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case SET_SITES -> new Command.SetSites(Sites.read(reader));
+            case CHANGE_PLACEMENT -> new Command.ChangePlacement(PlacementChange.read(reader));
             case ALTER_KEYSPACE -> alteration(reader, flags);
             case ALTER_RING ->
                     new Command.AlterRing(alteration(reader, flags), RingCodec.target(reader));
@@ -330,6 +336,21 @@ public final class CommandCodec {
 
     private static OptionalLong limit(RowReader reader, int flag) {
         return flag == NO_FLAGS ? OptionalLong.empty() : OptionalLong.of(reader.varint());
+    }
+
+    /** Decodes a step of two-phase commit from any source; empty if the bytes are not one. */
+    public static Optional<Command.TxnStep> readStep(Bytes bytes) {
+        return RowReader.untrusted(
+                bytes,
+                from -> {
+                    int format = from.unsignedByte();
+                    int kind = from.unsignedByte();
+                    if (format == FORMAT
+                            && from.unsignedByte() == NO_FLAGS
+                            && TxnCodec.read(from, kind) instanceof Command.TxnStep step)
+                        return step;
+                    throw from.malformed("is no step of a transaction");
+                });
     }
 
     /** Decodes a command that must be a write, with its fencing token if it has one. */

@@ -72,11 +72,11 @@ public record KeyspaceLimits(long keysMax, long bytesMax, long valueBytesMax) {
         return max > 0 && after > max && after > before;
     }
 
-    void write(RowWriter to) {
+    public void write(RowWriter to) {
         to.varint(keysMax).varint(bytesMax).varint(valueBytesMax);
     }
 
-    static KeyspaceLimits read(RowReader from) {
+    public static KeyspaceLimits read(RowReader from) {
         return new KeyspaceLimits(from.varint(), from.varint(), from.varint());
     }
 }

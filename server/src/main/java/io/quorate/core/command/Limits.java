@@ -230,6 +230,7 @@ public final class Limits {
             case Command.ChangeRing _ -> Optional.of("clients cannot change rings");
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
             case Command.SetSites _ -> Optional.of("clients cannot set sites");
+            case Command.ChangePlacement _ -> Optional.of("clients cannot change the placement");
             case Command.KeepState _ -> Optional.of("clients cannot choose a state");
             case Command.CompareDigests _ -> Optional.of("clients cannot report digests");
             case Command.RaiseVersion _ ->

@@ -6,9 +6,12 @@ import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** How a keyspace outside the metadata group is replicated: by its own group, or by quorums. */
@@ -19,10 +22,29 @@ public sealed interface Route {
      *
      * @param founders the group's initial members. Empty in a restored cluster, where all groups
      *     start with the cluster's initial members
+     * @param placed the group's replicas; empty if it is on all members
      */
-    record InGroup(EngineKind engine, Members founders) implements Route {
+    record InGroup(EngineKind engine, Members founders, Optional<ReplicaSet> placed)
+            implements Route {
 
         private static final int KIND = 1;
+        private static final int KIND_IF_PLACED = 3;
+
+        /** A group on all members. */
+        public InGroup(EngineKind engine, Members founders) {
+            this(engine, founders, Optional.empty());
+        }
+
+        /** A new group on some nodes. Its members need no addresses, because group 1 has them. */
+        public static InGroup placedOn(EngineKind engine, int copies, Collection<NodeId> nodes) {
+            Members founders = Members.withoutAddresses(nodes, List.of());
+            return new InGroup(engine, founders, Optional.of(ReplicaSet.of(copies, nodes)));
+        }
+
+        /** This route for a group that begins in the given epoch of its cluster. */
+        public InGroup inEpoch(long epoch) {
+            return new InGroup(engine, founders.inEpoch(epoch), placed);
+        }
 
         /**
          * The membership with which {@code node} starts this group: the group's {@code founders}. A
@@ -44,8 +66,11 @@ public sealed interface Route {
     /** Encodes the route for commands and rows: one byte for its kind, and then its fields. */
     default void write(RowWriter to) {
         switch (this) {
-            case InGroup(EngineKind engine, Members founders) ->
-                    to.unsignedByte(InGroup.KIND).text(engine.word()).sized(founders.encode());
+            case InGroup(EngineKind engine, Members founders, var placed) -> {
+                to.unsignedByte(placed.isPresent() ? InGroup.KIND_IF_PLACED : InGroup.KIND);
+                to.text(engine.word()).sized(founders.encode());
+                placed.ifPresent(replicas -> replicas.write(to));
+            }
             case OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(OnRing.KIND), ring);
         }
     }
@@ -53,10 +78,16 @@ public sealed interface Route {
     static Route read(RowReader from) {
         int kind = from.unsignedByte();
         if (kind == OnRing.KIND) return new OnRing(RingCodec.ring(from));
-        if (kind != InGroup.KIND) throw from.malformed("has the unknown route " + kind);
+        boolean isPlaced = kind == InGroup.KIND_IF_PLACED;
+        if (kind != InGroup.KIND && !isPlaced)
+            throw from.malformed("has the unknown route " + kind);
         String word = from.text();
         Optional<EngineKind> engine = EngineKind.named(word);
         if (engine.isEmpty()) throw from.malformed("has the unknown engine " + word);
-        return new InGroup(engine.get(), MembersCodec.decode(from.sized()));
+        Members founders = MembersCodec.decode(from.sized());
+        return new InGroup(
+                engine.get(),
+                founders,
+                isPlaced ? Optional.of(ReplicaSet.read(from)) : Optional.empty());
     }
 }

@@ -1,32 +1,43 @@
 package io.quorate.core.directory;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementSettings;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
- * The locations of all keyspaces outside group 1, and the zones and sites of the members.
+ * The locations of all keyspaces outside group 1, the zones and sites of the members, and the
+ * settings of placement.
  *
  * @param version grows with each change, so that a node can tell the newer of two directories
  * @param last the highest group number ever assigned
  * @param locations ascending by group
  */
 public record Directory(
-        long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
+        long version,
+        GroupId last,
+        List<KeyspaceLocation> locations,
+        Zones zones,
+        Sites sites,
+        PlacementSettings placement) {
 
     /**
      * The most consensus groups and quorum keyspaces in total, not counting the metadata group. A
@@ -42,7 +53,8 @@ public record Directory(
 
     /** The directory of a cluster with group 1 alone. */
     public static final Directory EMPTY =
-            new Directory(0, GroupId.FIRST, List.of(), Zones.NONE, Sites.NONE);
+            new Directory(
+                    0, GroupId.FIRST, List.of(), Zones.NONE, Sites.NONE, PlacementSettings.NONE);
 
     public Directory {
         locations = List.copyOf(locations);
@@ -65,9 +77,26 @@ public record Directory(
         return !group.isFirst() && group.compareTo(last) <= 0 && find(group).isEmpty();
     }
 
+    /** The replica set of a placed group; empty for any other number. */
+    public Optional<ReplicaSet> replicasOf(GroupId group) {
+        return find(group).flatMap(KeyspaceLocation::placed);
+    }
+
+    public boolean hasPlacedGroups() {
+        for (KeyspaceLocation location : locations) {
+            if (location.placed().isPresent()) return true;
+        }
+        return false;
+    }
+
+    /** Whether the cluster has a placed group, or has asked the planner for something else. */
+    public boolean usesPlacement() {
+        return placement.voters() > 0 || !placement.draining().isEmpty() || hasPlacedGroups();
+    }
+
     /** Whether no further group or ring can be created. */
     public boolean isFull() {
-        return locations.size() >= LOCATIONS_MAX || last.value() == Integer.MAX_VALUE;
+        return locations.size() >= LOCATIONS_MAX || last.value() >= GroupId.REPLICA_LOGS_FROM - 1;
     }
 
     /** A copy of this directory with one more keyspace, which gets the next group number. */
@@ -75,7 +104,7 @@ public record Directory(
         var location = new KeyspaceLocation(new GroupId(last.value() + 1), keyspace, route);
         var all = new ArrayList<>(locations);
         all.add(location);
-        return new Directory(version + 1, location.group(), all, zones, sites);
+        return new Directory(version + 1, location.group(), all, zones, sites, placement);
     }
 
     /** This directory without a keyspace's location; unchanged if it has none. */
@@ -101,20 +130,34 @@ public record Directory(
                 location -> location.altered(keyspace, target));
     }
 
+    /** A copy in which a consensus group has this replica set. */
+    Directory with(GroupId group, ReplicaSet replicas) {
+        return changing(
+                location -> location.group().equals(group), location -> location.on(replicas));
+    }
+
+    Directory with(PlacementSettings next) {
+        return next.equals(placement)
+                ? this
+                : new Directory(version + 1, last, locations, zones, sites, next);
+    }
+
     private Directory changing(
             Predicate<KeyspaceLocation> which, UnaryOperator<KeyspaceLocation> change) {
         return with(locations.stream().map(it -> which.test(it) ? change.apply(it) : it).toList());
     }
 
     private Directory with(List<KeyspaceLocation> next) {
-        return next.equals(locations) ? this : new Directory(version + 1, last, next, zones, sites);
+        return next.equals(locations)
+                ? this
+                : new Directory(version + 1, last, next, zones, sites, placement);
     }
 
     /** A copy with a new assignment of members to zones. No keyspace moves as a result. */
     public Directory withZones(Zones others) {
         return others.equals(zones)
                 ? this
-                : new Directory(version + 1, last, locations, others, sites);
+                : new Directory(version + 1, last, locations, others, sites, placement);
     }
 
     /**
@@ -123,7 +166,7 @@ public record Directory(
      */
     public Directory withSites(Sites next) {
         return next.version() == sites.version() + 1
-                ? new Directory(version + 1, last, locations, zones, next)
+                ? new Directory(version + 1, last, locations, zones, next, placement)
                 : this;
     }
 
@@ -145,7 +188,7 @@ public record Directory(
      */
     public Directory inNextEpoch(Members members, long epoch) {
         Sites promoted = sites.promoted(members.ids(), epoch);
-        return new Directory(version + 1, unusedNumber(), locations, zones, promoted);
+        return new Directory(version + 1, unusedNumber(), locations, zones, promoted, placement);
     }
 
     /**
@@ -161,7 +204,7 @@ public record Directory(
             if (lost.isLostWithAllBut(members.ids()) && number < Integer.MAX_VALUE)
                 next.add(lost.emptied(new GroupId(++number), members, zones));
         }
-        return new Directory(version, new GroupId(number), next, zones, sites);
+        return new Directory(version, new GroupId(number), next, zones, sites, placement);
     }
 
     private GroupId unusedNumber() {
@@ -170,20 +213,32 @@ public record Directory(
 
     /**
      * The keyspace directory for a cluster restored from a backup. The zones are kept: a new member
-     * that reuses an old member's id has the old zone until it reports its own.
+     * that reuses an old member's id has the old zone until it reports its own. Each placed group
+     * goes to the founders that have the fewest replicas.
      */
-    public Directory restored(long clusterId) {
-        var restored = locations.stream().map(location -> location.restored(clusterId)).toList();
-        return new Directory(version + 1, unusedNumber(), restored, zones, Sites.NONE);
+    public Directory restored(long clusterId, Members founders) {
+        var unused = new ArrayDeque<>(founders.ids());
+        List<KeyspaceLocation> restored = new ArrayList<>();
+        for (KeyspaceLocation location : locations) {
+            int copies =
+                    Math.min(unused.size(), location.placed().map(ReplicaSet::copies).orElse(0));
+            List<NodeId> nodes = Stream.generate(unused::remove).limit(copies).toList();
+            unused.addAll(nodes);
+            restored.add(location.restored(clusterId, nodes));
+        }
+        return new Directory(
+                version + 1, unusedNumber(), restored, zones, Sites.NONE, PlacementSettings.NONE);
     }
 
     /** Encodes the directory. Equal directories have equal bytes. */
     public Bytes encode() {
         var to = new RowWriter(256).varint(version).varint(last.value());
         to.list(locations, location -> location.write(to));
-        boolean hasSites = !sites.equals(Sites.NONE);
+        boolean hasPlacement = !placement.equals(PlacementSettings.NONE);
+        boolean hasSites = hasPlacement || !sites.equals(Sites.NONE);
         if (hasSites || !zones.equals(Zones.NONE)) zones.write(to);
         if (hasSites) sites.write(to);
+        if (hasPlacement) placement.write(to);
         return to.done();
     }
 
@@ -195,7 +250,8 @@ public record Directory(
         List<KeyspaceLocation> locations = from.list(() -> KeyspaceLocation.read(from));
         Zones zones = from.isAtEnd() ? Zones.NONE : Zones.read(from);
         Sites sites = from.isAtEnd() ? Sites.NONE : Sites.read(from);
+        var placement = from.isAtEnd() ? PlacementSettings.NONE : PlacementSettings.read(from);
         from.end();
-        return new Directory(version, last, locations, zones, sites);
+        return new Directory(version, last, locations, zones, sites, placement);
     }
 }

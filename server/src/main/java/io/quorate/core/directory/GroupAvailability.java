@@ -9,6 +9,7 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Members.Phase;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.vote.Quorums;
 
 import java.util.Collection;
@@ -72,6 +73,19 @@ public record GroupAvailability(
         if (shortage.isEmpty()) return AvailabilityImpact.safe(count(next, ready));
         boolean isNoWorse = shortage(caughtUp).isPresent() && among(removed, up).isEmpty();
         return new AvailabilityImpact(isNoWorse, shortage.get());
+    }
+
+    /**
+     * How a change of the cluster's members affects a placed group, which does not follow them. A
+     * node that is up must be drained before it leaves. One that is down may leave, if the group
+     * can do without it: the planner then makes its replica again.
+     */
+    public AvailabilityImpact ofChange(ReplicaSet placed, TargetMembership target) {
+        SortedSet<NodeId> leaving = without(placed.nodes(), target.ids());
+        SortedSet<NodeId> undrained = among(leaving, up);
+        if (undrained.isEmpty()) return ofStop(leaving);
+        return AvailabilityImpact.unsafe(
+                "has a replica on " + NodeId.join(undrained) + ": run 'kvctl member drain' first");
     }
 
     /** The likely reason why the group's membership does not yet match the cluster's. */

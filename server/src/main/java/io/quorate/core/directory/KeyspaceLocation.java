@@ -10,6 +10,7 @@ import io.quorate.core.command.Route;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -31,12 +32,19 @@ import java.util.TreeSet;
  */
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
-    /** This location in a cluster restored from a backup, without the old cluster's members. */
-    KeyspaceLocation restored(long clusterId) {
+    /**
+     * This location in a cluster restored from a backup, without the old cluster's members.
+     *
+     * @param nodes the new nodes of a placed group
+     */
+    KeyspaceLocation restored(long clusterId, List<NodeId> nodes) {
         return switch (route) {
-            case Route.InGroup old ->
+            case Route.InGroup(EngineKind engine, _, var placed) ->
                     new KeyspaceLocation(
-                            group, keyspace, new Route.InGroup(old.engine(), Members.NONE));
+                            group,
+                            keyspace,
+                            placed.map(old -> Route.InGroup.placedOn(engine, old.copies(), nodes))
+                                    .orElse(new Route.InGroup(engine, Members.NONE)));
             case Route.OnRing(Ring old) -> on(old.restored(clusterId));
         };
     }
@@ -51,6 +59,16 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return route instanceof Route.InGroup group
                 ? Optional.of(group.engine())
                 : Optional.empty();
+    }
+
+    /** The replica set of a placed group; empty for a ring, and for a group on all members. */
+    public Optional<ReplicaSet> placed() {
+        return route instanceof Route.InGroup group ? group.placed() : Optional.empty();
+    }
+
+    /** The id under which a node takes part in this group or ring; empty if it does not. */
+    public Optional<NodeId> replicaOn(NodeId node) {
+        return placed().isPresent() ? placed().get().replicaOn(node) : Optional.of(node);
     }
 
     /** The members that may hold a replica: the voters, and ex-voters that still hold one. */
@@ -104,6 +122,14 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return ring().map(old -> target.map(its -> RingAlteration.begin(old, its)).orElse(old))
                 .map(next -> new KeyspaceLocation(group, withLimits, new Route.OnRing(next)))
                 .orElse(this);
+    }
+
+    KeyspaceLocation on(ReplicaSet replicas) {
+        var old = (Route.InGroup) route;
+        return new KeyspaceLocation(
+                group,
+                keyspace,
+                new Route.InGroup(old.engine(), old.founders(), Optional.of(replicas)));
     }
 
     private KeyspaceLocation on(Ring ring) {

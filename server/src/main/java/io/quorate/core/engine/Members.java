@@ -183,6 +183,23 @@ public record Members(
         return Optional.empty();
     }
 
+    /** The id that a node has in this group: that of its replica, or else the node's own. */
+    public NodeId idOn(NodeId node) {
+        for (Member member : members) {
+            if (member.id().node().equals(node)) return member.id();
+        }
+        return node;
+    }
+
+    /** Whether a member counts toward a quorum now. */
+    public boolean hasVote(NodeId id) {
+        return find(id).filter(
+                        it ->
+                                it.now() == Suffrage.VOTER
+                                        || (isJoint() && it.next() == Suffrage.VOTER))
+                .isPresent();
+    }
+
     public boolean isRemoved(NodeId id) {
         return removed.contains(id);
     }

@@ -1,5 +1,6 @@
 /**
- * Chooses the nodes that get the replicas of a keyspace. This package must not know how replication
- * works. Start reading at {@link io.quorate.core.placement.Placement}.
+ * Where copies live: zones and sites, and the replica sets of placed groups with their moves. This
+ * package must not know how replication works. Start reading at {@link
+ * io.quorate.core.placement.ReplicaSet}.
  */
 package io.quorate.core.placement;

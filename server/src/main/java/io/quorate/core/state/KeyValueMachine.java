@@ -19,9 +19,11 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.state.batch.BatchChanges;
 import io.quorate.core.state.batch.EntryChanges;
 import io.quorate.core.state.batch.WatchEventBuffer;
@@ -199,9 +201,11 @@ public final class KeyValueMachine {
     /**
      * Makes a restored state belong to the new cluster {@code clusterId}, by beginning a {@link
      * RestoreEpoch}. Returns false, and begins no epoch, if the store cannot accept the write now.
+     *
+     * @param founders the new cluster's first members, over which placed groups are spread
      */
-    public boolean beginEpoch(long clusterId) {
-        boolean isBegun = new RestoreEpoch(store, clusterId).begin();
+    public boolean beginEpoch(long clusterId, Members founders) {
+        boolean isBegun = new RestoreEpoch(store, clusterId, founders).begin();
         switchStore(store);
         return isBegun;
     }
@@ -502,6 +506,8 @@ public final class KeyValueMachine {
                     directory.update(it -> it.after(change, members.now()));
             case Command.SetZones set -> directory.update(it -> it.withZones(set.zones()));
             case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
+            case Command.ChangePlacement(PlacementChange change) ->
+                    directory.update(it -> PlacementRules.apply(change, it, members.now()));
             case Command.DeleteKeyspace delete ->
                     txns.blocks(delete)
                             ? CommandExecutor.KEY_LOCKED

@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.access.AccountCodec;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.table.AccountTable;
@@ -37,8 +38,10 @@ final class RestoreEpoch {
     private final IncrementalDigest digest;
     private final StoreBatch batch;
     private final long clusterId;
+    private final Members founders;
 
-    RestoreEpoch(Store store, long clusterId) {
+    RestoreEpoch(Store store, long clusterId, Members founders) {
+        this.founders = founders;
         this.clusterId = clusterId;
         this.store = store;
         this.digest = new IncrementalDigest(store);
@@ -86,7 +89,7 @@ final class RestoreEpoch {
         RowLayout.Applied saved = RowLayout.Applied.of(store);
         next.write(saved.revision(), store, digest, batch);
         store.meta(DirectoryTable.KEY)
-                .map(row -> Directory.decode(row).restored(clusterId).encode())
+                .map(row -> Directory.decode(row).restored(clusterId, founders).encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
         restoreAccounts();
         var keyspaces = new KeyspaceTable(store, digest);

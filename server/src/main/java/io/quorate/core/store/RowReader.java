@@ -112,9 +112,15 @@ public final class RowReader {
         return new String(sized().toArray(), StandardCharsets.UTF_8);
     }
 
+    public boolean flag() {
+        int flag = unsignedByte();
+        if (flag > 1) throw malformed("has the flag " + flag);
+        return flag == 1;
+    }
+
     public NodeId node() {
         String name = text();
-        if (!NodeId.isValid(name)) throw malformed("names the node '" + name + "'");
+        if (!NodeId.isValidInGroup(name)) throw malformed("names the node '" + name + "'");
         return new NodeId(name);
     }
 

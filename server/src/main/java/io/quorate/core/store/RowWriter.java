@@ -65,6 +65,10 @@ public final class RowWriter {
         return sized(Bytes.utf8(text));
     }
 
+    public RowWriter flag(boolean isSet) {
+        return unsignedByte(isSet ? 1 : 0);
+    }
+
     public RowWriter node(NodeId id) {
         return text(id.name());
     }

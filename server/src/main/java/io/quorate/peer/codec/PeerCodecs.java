@@ -55,6 +55,17 @@ public final class PeerCodecs {
                     DigestCodec.HEALTH,
                     READ_BARRIER);
 
+    /** The codec for what the replicas of a consensus group send to each other. */
+    private static final PeerCodec OF_GROUPS =
+            new PeerCodec(
+                    RaftCodec.KIND,
+                    PaxosCodec.KIND,
+                    LEADERSHIP_CHECK,
+                    SnapshotCodec.KIND,
+                    DigestCodec.DIGEST,
+                    DigestCodec.HEALTH,
+                    READ_BARRIER);
+
     public static final PeerCodec ALL =
             new PeerCodec(
                     RaftCodec.KIND,
@@ -66,6 +77,9 @@ public final class PeerCodecs {
                     DigestCodec.DIGEST,
                     DigestCodec.HEALTH,
                     READ_BARRIER,
+                    PlacementKinds.addressed(OF_GROUPS),
+                    PlacementKinds.PLACEMENT,
+                    PlacementKinds.TXN_UPDATE,
                     StandbyKinds.MESSAGE,
                     StandbyKinds.relayed(RELAYED));
 

@@ -1,7 +1,7 @@
 package io.quorate.replica.journal;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -102,8 +102,13 @@ public final class Journal implements AutoCloseable {
      * @param roster the node's stored list of groups
      * @throws JournalCorruptException if the journal has a group that is newer than that list
      */
-    public void registerGroups(Directory roster) throws JournalCorruptException {
+    public void registerGroups(Roster roster) throws JournalCorruptException {
         groups.registerGroups(roster);
+    }
+
+    /** The numbers of all logs. */
+    public List<GroupId> logs() {
+        return List.copyOf(groups.all().keySet());
     }
 
     /** Fails if the journal has lost records. Call it when no other member could resend them. */

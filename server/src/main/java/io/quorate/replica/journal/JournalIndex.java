@@ -1,8 +1,7 @@
 package io.quorate.replica.journal;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.directory.Directory;
-import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalHole;
@@ -81,14 +80,13 @@ final class JournalIndex {
     }
 
     /** Makes the index hold exactly the groups in the roster, the node's stored list of groups. */
-    void registerGroups(Directory roster) throws JournalCorruptException {
+    void registerGroups(Roster roster) throws JournalCorruptException {
         for (GroupId group : List.copyOf(logs.keySet())) {
-            if (group.compareTo(roster.last()) > 0)
-                throw JournalCorruptException.notInRoster(group);
-            if (roster.hasEnded(group)) removeGroup(group);
+            if (roster.isOlderThan(group)) throw JournalCorruptException.notInRoster(group);
+            if (roster.isRetired(group)) removeGroup(group);
         }
         of(GroupId.FIRST);
-        for (KeyspaceLocation home : roster.locations()) of(home.group());
+        for (Roster.Assignment replica : roster.replicas()) of(replica.log());
     }
 
     void removeGroup(GroupId group) {

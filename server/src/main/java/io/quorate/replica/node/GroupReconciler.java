@@ -14,8 +14,14 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.placement.PlacementHost;
+import io.quorate.replica.placement.PlacementMessage;
 import io.quorate.replica.txn.TxnDriver;
+import io.quorate.replica.txn.TxnUpdate;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +55,8 @@ public final class GroupReconciler {
     private final Supplier<Map<NodeId, String>> announcedZones;
     private final LeaderBalancer balancer;
     private final RingReconciler rings;
+    private final PlacementReconciler placement;
+    private final PlacementHost host;
     private final TxnDriver txns;
     private final NodeId self;
 
@@ -75,7 +83,8 @@ public final class GroupReconciler {
             Directory stored,
             GroupScheduler scheduler,
             ObjLongConsumer<Directory> follow,
-            Supplier<Map<NodeId, String>> announcedZones) {
+            Supplier<Map<NodeId, String>> announcedZones,
+            PlacementHost host) {
         this.self = self;
         this.directory = stored;
         this.scheduler = scheduler;
@@ -83,9 +92,14 @@ public final class GroupReconciler {
         this.announcedZones = announcedZones;
         this.rings = new RingReconciler(scheduler, this);
         this.balancer = new LeaderBalancer(self);
+        this.host = host;
+        this.placement = new PlacementReconciler(self, scheduler, this, groups, host);
         this.txns =
                 new TxnDriver(
-                        scheduler::nowNanos, scheduler::post, group -> directory().hasEnded(group));
+                        scheduler::nowNanos,
+                        (group, input) -> scheduler.post(scheduler.logOf(group), input),
+                        group -> directory().hasEnded(group),
+                        new GroupLocator(self, this, groups, host));
         scheduler.alsoCount(txns::callers);
     }
 
@@ -102,6 +116,38 @@ public final class GroupReconciler {
 
     public RingReconciler rings() {
         return rings;
+    }
+
+    public PlacementReconciler placement() {
+        return placement;
+    }
+
+    /**
+     * Wraps the mailboxes that receive peer messages, to handle those that are for no replica.
+     *
+     * @param outbox sends refusals for rings that are not registered on this node
+     */
+    public Mailboxes intercept(Mailboxes replicas, Outbox outbox) {
+        Mailboxes others = rings.intercept(replicas, outbox);
+        return new Mailboxes() {
+            @Override
+            public void post(GroupId group, ReplicaInput input) {
+                if (input instanceof ReplicaInput.FromPeer(NodeId from, PlacementMessage message)) {
+                    placement.receive(group, from, message);
+                    host.requestPass();
+                } else if (input instanceof ReplicaInput.FromPeer(NodeId from, TxnUpdate update)) {
+                    txns.receive(group, from, update);
+                    host.requestPass();
+                } else {
+                    others.post(group, input);
+                }
+            }
+
+            @Override
+            public void postAll(ReplicaInput input) {
+                others.postAll(input);
+            }
+        };
     }
 
     public void unregister(GroupId group) {
@@ -144,13 +190,14 @@ public final class GroupReconciler {
         if (nowNanos < nextReconcileNanos) return;
         nextReconcileNanos = nowNanos + RECONCILE_NANOS;
         if (first().isIdleLeader()) recordZones();
+        placement.reconcile(nowNanos);
         if (directory.locations().isEmpty()) return;
         rings.reconcile();
         Members cluster = first().state.members().orElse(Members.NONE);
         if (first().isIdleLeader()) freeNames();
         for (KeyspaceLocation location : first().state.directory().locations()) {
             ManagedGroup managed = groups.get(location.group());
-            if (managed != null && managed.isIdleLeader()) managed.syncMembers(cluster);
+            if (managed != null && managed.isIdleLeader()) syncMembers(managed, cluster);
             if (managed != null && managed.isIdleLeader()) upgradeVersion(managed);
         }
         transferIfIsolated(nowNanos);
@@ -158,8 +205,22 @@ public final class GroupReconciler {
         voters.retainAll(scheduler.connected());
         voters.removeIf(voter -> !first().mayLead(voter) || !seesTransactions(voter));
         if (!seesTransactions(self)) transferGroupsWithTxns(voters);
-        balancer.rebalance(groups.values(), voters);
+        balancer.rebalance(onAllMembers(), voters);
         groups.values().forEach(ManagedGroup::reconcileEnds);
+    }
+
+    private void syncMembers(ManagedGroup managed, Members cluster) {
+        directory()
+                .replicasOf(managed.group)
+                .ifPresentOrElse(managed::syncReplicas, () -> managed.syncMembers(cluster));
+    }
+
+    /** This node's groups, without the placed ones. */
+    private List<ManagedGroup> onAllMembers() {
+        List<ManagedGroup> all = new ArrayList<>(groups.values());
+        if (directory().hasPlacedGroups())
+            all.removeIf(managed -> directory().replicasOf(managed.group).isPresent());
+        return all;
     }
 
     /**
@@ -187,15 +248,15 @@ public final class GroupReconciler {
     /**
      * Whether a member is healthy in all groups that use cross-group transactions. Only such a
      * member should lead any of them, because in two-phase commit a group's leader reads the other
-     * groups' state from the replicas on its own node.
+     * groups' state from the replicas on its own node. Placed groups send it views instead.
      */
     private boolean seesTransactions(NodeId member) {
-        return groups.values().stream()
+        return onAllMembers().stream()
                 .allMatch(managed -> !managed.state.txns().wasUsed() || managed.mayLead(member));
     }
 
     private void transferGroupsWithTxns(Set<NodeId> successors) {
-        for (ManagedGroup managed : groups.values()) {
+        for (ManagedGroup managed : onAllMembers()) {
             if (managed.isIdleLeader() && managed.state.txns().wasUsed())
                 managed.transferToAny(first().engine.view().members(), successors);
         }
@@ -216,7 +277,8 @@ public final class GroupReconciler {
     private void upgradeVersion(ManagedGroup managed) {
         int version = first().state.clusterVersion();
         if (managed.state.clusterVersion() < version
-                && scheduler.allSupport(managed.engine.view().members().ids(), version))
+                && scheduler.allSupport(
+                        NodeId.nodesOf(managed.engine.view().members().ids()), version))
             managed.propose(new Command.RaiseVersion(version));
     }
 
@@ -245,20 +307,27 @@ public final class GroupReconciler {
     /**
      * Gives up this node's leaderships if it has lost contact with group 1, the metadata group. The
      * node may have been removed without knowing it. The groups that it leads would then never
-     * adopt the new membership.
+     * adopt the new membership. A placed group goes only to a node that has that contact.
      *
      * <p>If the node has lost contact with any other group, it gives up leading the groups that
      * have open transactions. Those transactions may be waiting for the unreachable group.
      */
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();
+        List<ManagedGroup> common = onAllMembers();
         List<ManagedGroup> lost =
-                groups.values().stream().filter(it -> it.leaderTimesOut(nowNanos)).toList();
+                common.stream().filter(it -> it.leaderTimesOut(nowNanos)).toList();
         boolean isIsolated = lost.contains(first()) || cluster.role() == EngineStatus.Role.OUTSIDER;
+        if (lost.isEmpty() && !isIsolated) return;
         for (ManagedGroup managed : groups.values()) {
+            if (!managed.isIdleLeader()) continue;
             boolean isStuck = !lost.isEmpty() && !managed.state.txns().isIdle();
-            if (managed.isIdleLeader() && (isIsolated || isStuck))
+            if (!common.contains(managed)) {
+                if (isIsolated)
+                    managed.transferToAny(cluster.members(), placement.inContactWithFirstGroup());
+            } else if (isIsolated || isStuck) {
                 managed.transferToAny(cluster.members(), scheduler.connected());
+            }
         }
     }
 }

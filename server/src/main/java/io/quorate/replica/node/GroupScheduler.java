@@ -65,7 +65,13 @@ public final class GroupScheduler implements Mailboxes {
     private final int requestsMax;
     private final LongSupplier clock;
     private final LongConsumer turnDurations;
+
+    /** The replicas, by the numbers of their logs. Most have the number of their group. */
     private final Map<GroupId, Slot> slots = new LinkedHashMap<>();
+
+    /** The logs of numbered replicas, by group. */
+    private final Map<GroupId, GroupId> logs = new LinkedHashMap<>();
+
     private final Queue<Slot> runQueue = new ArrayDeque<>();
     private final NavigableMap<NodeId, ReplicaInput.PeerConnected> connectedPeers = new TreeMap<>();
     private final DiskWatchdog watchdog = new DiskWatchdog();
@@ -135,8 +141,19 @@ public final class GroupScheduler implements Mailboxes {
 
     /** Registers a replica, and sends it the current status of the peers and the disk. */
     public void register(GroupId group, GroupReplica replica) {
+        register(group, group, replica);
+    }
+
+    /**
+     * Registers a replica whose log may have a number of its own. Requests and peers' messages may
+     * name the group. All other inputs name the log, so none that is meant for an earlier replica
+     * of the group reaches this one.
+     */
+    public void register(GroupId group, GroupId log, GroupReplica replica) {
         var slot = new Slot(replica);
-        InvariantViolation.require(slots.put(group, slot) == null, "%s moves in twice", group);
+        InvariantViolation.require(!slots.containsKey(logOf(group)), "%s moves in twice", group);
+        slots.put(log, slot);
+        if (!log.equals(group)) logs.put(group, log);
         if (isDiskStalled) slot.mailbox.add(new ReplicaInput.DiskStall(true));
         slot.mailbox.addAll(connectedPeers.values());
         liveness.ifPresent(slot.mailbox::add);
@@ -149,17 +166,26 @@ public final class GroupScheduler implements Mailboxes {
      * this while the scheduler is running the replicas.
      */
     public void unregister(GroupId group) {
-        Slot slot = slots.remove(group);
+        GroupId log = logOf(group);
+        logs.remove(group);
+        Slot slot = slots.remove(log);
         runQueue.remove(slot);
         requests -= slot.requests;
         slot.mailbox.add(new ReplicaInput.Stop());
         slot.replica.turn(clock.getAsLong(), slot.mailbox);
-        watchdog.remove(group);
+        watchdog.remove(log);
+    }
+
+    /** The number of the log of this node's replica of a group. */
+    GroupId logOf(GroupId group) {
+        return logs.getOrDefault(group, group);
     }
 
     @Override
     public void post(GroupId group, ReplicaInput input) {
-        Slot slot = slots.get(group);
+        boolean namesGroup =
+                input instanceof ReplicaInput.FromPeer || input instanceof ReplicaInput.Request;
+        Slot slot = slots.get(namesGroup ? logOf(group) : group);
         if (input instanceof ReplicaInput.Persisted(long ticket)) watchdog.persisted(group, ticket);
         if (!(input instanceof ReplicaInput.Request request)) {
             if (slot != null && !handleAtOnce(slot, input)) deliver(slot, input);
@@ -368,7 +394,7 @@ public final class GroupScheduler implements Mailboxes {
 
     /** The replica of a registered group. */
     GroupReplica replica(GroupId group) {
-        return slots.get(group).replica;
+        return slots.get(logOf(group)).replica;
     }
 
     public long nowNanos() {

@@ -7,11 +7,13 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.MembershipSync;
+import io.quorate.core.directory.ReplicaSetSync;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
@@ -74,12 +76,25 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         if (cluster.equals(syncedClusterMembers) && own.equals(syncedGroupMembers)) return;
         List<MembershipChange> steps = MembershipSync.steps(own, cluster);
         if (!steps.isEmpty()) {
-            MembershipChange next = steps.get(Math.floorMod(refusedSteps, steps.size()));
-            submit(new ReplicaInput.Change(next, this));
+            submitOneOf(steps);
         } else {
             syncedClusterMembers = cluster;
             syncedGroupMembers = own;
         }
+    }
+
+    /** Submits the next membership change that brings a placed group to its replica set, if any. */
+    void syncReplicas(ReplicaSet set) {
+        List<MembershipChange> steps = ReplicaSetSync.steps(engine.view().members(), set);
+        if (!steps.isEmpty()) submitOneOf(steps);
+    }
+
+    private void submitOneOf(List<MembershipChange> steps) {
+        change(steps.get(Math.floorMod(refusedSteps, steps.size())));
+    }
+
+    void change(MembershipChange change) {
+        submit(new ReplicaInput.Change(change, this));
     }
 
     /** Whether this node has known no leader for too long. If so, the timeout restarts. */
@@ -117,7 +132,10 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     void transferToAny(Members cluster, Set<NodeId> connected) {
         List<NodeId> candidates = new ArrayList<>(engine.view().members().nextVoters());
         candidates.removeIf(
-                it -> cluster.isRemoved(it) || !mayTransferTo(it) || !connected.contains(it));
+                it ->
+                        cluster.isRemoved(it.node())
+                                || !mayTransferTo(it)
+                                || !connected.contains(it.node()));
         if (candidates.isEmpty()) return;
         // Rotate through the candidates, because one of them may have been removed from the cluster
         // without having learned of its removal.
@@ -128,7 +146,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     void followRights(Accounts accounts) {
         if (group.isFirst() || accounts.version() == rightsVersion) return;
         rightsVersion = accounts.version();
-        scheduler.post(group, new ReplicaInput.RightsUpdate(accounts));
+        scheduler.post(scheduler.logOf(group), new ReplicaInput.RightsUpdate(accounts));
     }
 
     void reconcileEnds() {

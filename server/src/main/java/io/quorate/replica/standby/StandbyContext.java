@@ -3,6 +3,7 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -97,6 +98,7 @@ final class StandbyContext {
     /** An error message if no site has this name; otherwise empty. */
     Optional<String> whyNoSite(String site) {
         SortedSet<String> names = sites().names();
+        if (host.directory().usesPlacement()) return Optional.of(PlacementRules.ONE_SITE_ONLY);
         if (names.contains(site)) return Optional.empty();
         if (names.isEmpty())
             return Optional.of("the cluster has no sites: start its members with --site");

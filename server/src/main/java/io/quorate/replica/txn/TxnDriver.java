@@ -1,6 +1,7 @@
 package io.quorate.replica.txn;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -16,6 +17,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
+import io.quorate.replica.txn.TxnPlanner.StepName;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,6 +79,9 @@ public final class TxnDriver {
         /** The transactions that were complete at the last tick. */
         Set<TxnId> complete = new TreeSet<>();
 
+        /** The sizes of the parts that other nodes have sent, until their locks are released. */
+        final Map<TxnId, Integer> receivedBytes = new TreeMap<>();
+
         OptionalLong pausedUntilNanos = OptionalLong.empty();
 
         long beginningBytes;
@@ -89,18 +94,18 @@ public final class TxnDriver {
         }
     }
 
-    private record StepName(Class<?> kind, TxnId txn) {}
-
     private record Caller(TxnId txn, WriteCallback callback, long untilNanos) {}
 
     private final LongSupplier clock;
     private final BiConsumer<GroupId, ReplicaInput> mailboxes;
     private final Predicate<GroupId> isDeleted;
     private final SortedMap<GroupId, Group> groups = new TreeMap<>();
-    private final TxnPlanner planner = new TxnPlanner(this::state, this::hasEnded);
+    private final TxnExchange exchange;
+    private final TxnPlanner planner;
     private final ArrayDeque<Caller> callers = new ArrayDeque<>();
     private final Map<TxnId, Long> firstSeenNanos = new TreeMap<>();
     private long openBytes;
+    private long receivedBytes;
     private long resultBytesMax;
     private long tickedNanos;
     private long committed;
@@ -110,7 +115,10 @@ public final class TxnDriver {
     public TxnDriver(
             LongSupplier clock,
             BiConsumer<GroupId, ReplicaInput> mailboxes,
-            Predicate<GroupId> isDeleted) {
+            Predicate<GroupId> isDeleted,
+            TxnPeers peers) {
+        this.exchange = new TxnExchange(this.new LocalReplicas(), peers);
+        this.planner = new TxnPlanner(exchange, this::hasEnded);
         this.clock = clock;
         this.mailboxes = mailboxes;
         this.isDeleted = isDeleted;
@@ -166,9 +174,37 @@ public final class TxnDriver {
         return open;
     }
 
+    /** Takes another node's update for this node's replica of a group. */
+    public void receive(GroupId id, NodeId from, TxnUpdate update) {
+        Group group = groups.get(id);
+        if (group == null || id.equals(update.source())) return;
+        exchange.receive(clock.getAsLong(), id, from, update);
+        isDue = true;
+        if (!group.engine.leads() || !group.isTrusted.getAsBoolean()) return;
+        for (Bytes encoded : update.request().map(TxnUpdate.Request::steps).orElse(List.of())) {
+            switch (CommandCodec.readStep(encoded).orElse(null)) {
+                case Command.Prepare prepare when makesRoom(group, prepare.id(), encoded.size()) ->
+                        propose(new TxnPlanner.Step(id, prepare.id(), prepare));
+                case Command.Finish finish -> propose(new TxnPlanner.Step(id, finish.id(), finish));
+                case null, default -> {}
+            }
+        }
+    }
+
+    /** Counts a part that another node has sent. False if it must wait, and be sent again. */
+    private boolean makesRoom(Group group, TxnId txn, int bytes) {
+        if (group.state.txns().part(txn).isPresent() || group.state.txns().hasReleased(txn))
+            return false;
+        if (group.receivedBytes.containsKey(txn)) return true;
+        if (receivedBytes >= OPEN_BYTES_MAX) return false;
+        group.receivedBytes.put(txn, bytes);
+        receivedBytes += bytes;
+        return true;
+    }
+
     /** Runs the due steps, and returns when to run again. Called after each scheduler pass. */
     public long run(long nowNanos) {
-        boolean isIdle = callers.isEmpty() && firstSeenNanos.isEmpty();
+        boolean isIdle = callers.isEmpty() && firstSeenNanos.isEmpty() && exchange.isIdle();
         for (Group group : groups.values()) {
             TxnTable txns = group.state.txns();
             isIdle &= txns.isIdle();
@@ -197,19 +233,34 @@ public final class TxnDriver {
             if (isTick && areAllAnswered) close(group);
             Predicate<PartState> worthIt = part -> isTick || part instanceof PartState.Prepared;
             planner.releases(id, group.state.txns(), worthIt).forEach(this::propose);
+            if (isTick)
+                group.state
+                        .txns()
+                        .parts()
+                        .keySet()
+                        .forEach(txn -> exchange.await(id, txn.coordinator()));
         }
+        exchange.flush(nowNanos, isTick);
     }
 
     private void tick(long nowNanos) {
         tickedNanos = nowNanos;
+        receivedBytes = 0;
         Set<TxnId> known = new TreeSet<>();
         for (Group group : groups.values()) {
             group.ended.clear();
+            group.receivedBytes.keySet().removeIf(txn -> !holdsPart(group, txn));
+            for (int bytes : group.receivedBytes.values()) receivedBytes += bytes;
             known.addAll(group.state.txns().parts().keySet());
             group.state.txns().coordinated().forEach(txn -> known.add(txn.id()));
         }
         firstSeenNanos.keySet().retainAll(known);
         known.forEach(id -> firstSeenNanos.putIfAbsent(id, nowNanos));
+    }
+
+    private static boolean holdsPart(Group group, TxnId txn) {
+        return group.proposed.contains(new StepName(Command.Prepare.class, txn))
+                || group.state.txns().part(txn).orElse(null) instanceof PartState.Prepared;
     }
 
     /**
@@ -218,10 +269,22 @@ public final class TxnDriver {
      */
     private void advance(long nowNanos, Transaction txn) {
         openBytes += Math.max(TXN_BYTES_MIN, txn.bytes());
-        boolean isOverdue =
-                groups.get(txn.id().coordinator()).engine.leads()
-                        && age(nowNanos, txn.id()) >= VOTE_NANOS_MAX;
-        planner.next(txn, isOverdue).forEach(this::propose);
+        boolean leads = groups.get(txn.id().coordinator()).engine.leads();
+        boolean isOverdue = leads && age(nowNanos, txn.id()) >= VOTE_NANOS_MAX;
+        for (TxnPlanner.Step step : planner.next(txn, isOverdue)) {
+            propose(step);
+            if (leads) exchange.request(step);
+        }
+        if (leads) awaitParticipants(txn);
+    }
+
+    /** Asks the participants on other nodes for their votes, and then for their results. */
+    private void awaitParticipants(Transaction txn) {
+        if (txn.isCommitted() && planner.hasResponse(txn)) return;
+        for (TxnPart part : txn.participants()) {
+            exchange.await(txn.id().coordinator(), part.group());
+            if (txn.isCommitted()) exchange.awaitResults(txn.id(), part.group());
+        }
     }
 
     private long age(long nowNanos, TxnId txn) {
@@ -236,7 +299,7 @@ public final class TxnDriver {
         Set<TxnId> earlier = group.complete;
         group.complete = new TreeSet<>();
         for (Transaction txn : group.state.txns().coordinated()) {
-            if (!planner.isComplete(txn)) continue;
+            if (!planner.hasResponse(txn)) continue;
             group.complete.add(txn.id());
             if (!earlier.contains(txn.id())
                     || group.proposed.contains(new StepName(Command.Close.class, txn.id())))
@@ -248,10 +311,10 @@ public final class TxnDriver {
     private void propose(TxnPlanner.Step step) {
         Group group = groups.get(step.group());
         if (group == null || !group.engine.leads()) return;
-        var name = new StepName(step.command().getClass(), step.txn());
+        StepName name = step.name();
         if (group.ended.contains(name) || !group.proposed.add(name)) return;
         Bytes command = CommandCodec.encode(step.command());
-        var write = new ReplicaInput.Write(command, stepCallback(group, name));
+        var write = new ReplicaInput.Write(command, stepCallback(step.group(), group, name));
         mailboxes.accept(step.group(), new ReplicaInput.TxnStep(write));
     }
 
@@ -266,13 +329,14 @@ public final class TxnDriver {
             if (txn.isEmpty() || nowNanos - caller.untilNanos() >= 0) {
                 String why = "this member has not seen how transaction " + caller.txn() + " ends";
                 caller.callback().failed(new Failure.OutcomeUnknown(why));
-            } else if (planner.isComplete(txn.get()) && hasTime()) {
+            } else if (planner.hasResponse(txn.get()) && hasTime()) {
                 if (txn.get().isCommitted()) committed++;
                 else aborted++;
                 Group group = groups.get(caller.txn().coordinator());
                 ReplicaPosition position = ReplicaPosition.of(group.engine.round(), group.state);
                 caller.callback().done(planner.response(txn.get()), position);
             } else {
+                awaitParticipants(txn.get());
                 callers.add(caller);
             }
         }
@@ -340,15 +404,31 @@ public final class TxnDriver {
      * group lags.
      */
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
-        Optional<TxnTable> table = state(id.coordinator()).map(KeyValueMachine::txns);
-        boolean isClosed = table.filter(txns -> txns.hasClosed(id)).isPresent();
-        boolean isAborted = isClosed || isDeleted.test(id.coordinator());
+        boolean isAborted = planner.isClosed(id, holders.getFirst());
         return new TxnStatus(
                 id,
                 isAborted ? TxnStatus.Stage.ABORTING : TxnStatus.Stage.PREPARING,
                 Stream.concat(Stream.of(id.coordinator()), holders.stream()).distinct().toList(),
                 isAborted ? holders : List.of(id.coordinator()),
                 age(nowNanos, id));
+    }
+
+    private final class LocalReplicas implements TxnExchange.Replicas {
+
+        @Override
+        public Optional<KeyValueMachine> state(GroupId group) {
+            return TxnDriver.this.state(group);
+        }
+
+        @Override
+        public Optional<NodeId> leader(GroupId group) {
+            return groups.get(group).engine.leader().map(NodeId::node);
+        }
+
+        @Override
+        public boolean leads(GroupId group) {
+            return state(group).isPresent() && groups.get(group).engine.leads();
+        }
     }
 
     /**
@@ -397,7 +477,7 @@ public final class TxnDriver {
     }
 
     /** The callback for a two-phase commit step. A failed or ineffective step is proposed again. */
-    private WriteCallback stepCallback(Group group, StepName name) {
+    private WriteCallback stepCallback(GroupId id, Group group, StepName name) {
         return new WriteCallback() {
 
             @Override
@@ -419,7 +499,8 @@ public final class TxnDriver {
             @Override
             public boolean mayPropose() {
                 return name.kind() != Command.Prepare.class
-                        || find(name.txn()).filter(txn -> txn.decision().isEmpty()).isPresent();
+                        || (planner.mayBeOpen(name.txn(), id)
+                                && find(name.txn()).flatMap(Transaction::decision).isEmpty());
             }
 
             @Override

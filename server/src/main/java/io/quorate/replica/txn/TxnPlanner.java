@@ -12,7 +12,6 @@ import io.quorate.core.command.Rejection;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.TxnPart;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.txn.PartState;
 import io.quorate.core.state.txn.Transaction;
 import io.quorate.core.state.txn.TxnTable;
@@ -22,34 +21,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rules of two-phase commit: derives the next log entries from the applied states of a node's
+ * The rules of two-phase commit: derives the next log entries from the applied states of the
  * groups. It keeps no state of its own, so any leader can continue where another has stopped.
  */
 final class TxnPlanner {
 
     /** An entry for the log of a group, on behalf of a transaction. */
-    record Step(GroupId group, TxnId txn, Command.TxnStep command) {}
+    record Step(GroupId group, TxnId txn, Command.TxnStep command) {
+
+        StepName name() {
+            return new StepName(command.getClass(), txn);
+        }
+    }
+
+    /** Tells a step apart from the others in its group's log. */
+    record StepName(Class<?> kind, TxnId txn) {}
 
     private static final Outcome NOT_KEPT = new Outcome.Refused(new Rejection.ResponseNotCached());
 
-    /** A group's state on this node; empty if the node has none that can be trusted. */
-    private final Function<GroupId, Optional<KeyValueMachine>> states;
-
+    private final TxnExchange states;
     private final Predicate<GroupId> hasEnded;
     private long resultBytesRead;
 
-    TxnPlanner(Function<GroupId, Optional<KeyValueMachine>> states, Predicate<GroupId> hasEnded) {
+    TxnPlanner(TxnExchange states, Predicate<GroupId> hasEnded) {
         this.states = states;
         this.hasEnded = hasEnded;
     }
 
-    private Optional<PartState> part(GroupId group, TxnId id) {
-        return states.apply(group).flatMap(state -> state.txns().part(id));
+    /** A group's state as a transaction's coordinator reads it; empty if this node has none. */
+    private Optional<TxnState> state(GroupId group, TxnId id) {
+        return states.state(group, id.coordinator());
+    }
+
+    private Optional<Vote> part(GroupId group, TxnId id) {
+        return state(group, id).flatMap(state -> state.vote(id));
     }
 
     /**
@@ -70,17 +79,17 @@ final class TxnPlanner {
     private Optional<Step> vote(Transaction txn, boolean isOverdue) {
         long resultBytes = 0;
         for (TxnPart part : txn.txn().parts()) {
-            Optional<PartState> vote = part(part.group(), txn.id());
+            Optional<Vote> vote = part(part.group(), txn.id());
             if (vote.isEmpty()) return awaitVote(txn, part, isOverdue);
             switch (vote.get()) {
-                case PartState.Prepared yes -> resultBytes += yes.resultBytes();
-                case PartState.Refused(Outcome response) -> {
+                case Vote.Yes yes -> resultBytes += yes.resultBytes();
+                case Vote.No(Outcome response) -> {
                     return decide(txn, new Decision.Abort(response));
                 }
                 // A participant has already applied the transaction, so the decision was to commit.
                 // The decision is missing here because this node's replica of the coordinator group
                 // lags, or a disaster recovery lost it.
-                case PartState.Finished _ -> {
+                case Vote.Finished _ -> {
                     return decide(txn, Decision.COMMIT);
                 }
             }
@@ -98,7 +107,7 @@ final class TxnPlanner {
         if (isOverdue) return abort(txn, new Rejection.TxnTimedOut(part.group()));
         var prepare =
                 new Command.Prepare(txn.id(), txn.caller(), part, txn.txn().writersBeside(part));
-        return states.apply(part.group())
+        return state(part.group(), txn.id())
                 .filter(state -> mayVote(state, txn))
                 .map(_ -> new Step(part.group(), txn.id(), prepare));
     }
@@ -108,10 +117,10 @@ final class TxnPlanner {
      * permissions that the transaction needs. Both reach it shortly after they reach group 1, the
      * metadata group.
      */
-    private static boolean mayVote(KeyValueMachine participant, Transaction txn) {
+    private static boolean mayVote(TxnState participant, Transaction txn) {
         return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS
-                && participant.accounts().version() >= txn.rightsVersion()
-                && !participant.txns().hasReleased(txn.id());
+                && participant.rightsVersion() >= txn.rightsVersion()
+                && !participant.hasReleased(txn.id());
     }
 
     private static Optional<Step> abort(Transaction txn, Rejection why) {
@@ -129,8 +138,8 @@ final class TxnPlanner {
      * transaction is complete.
      */
     private boolean hasFinished(GroupId group, TxnId id) {
-        return part(group, id).filter(PartState.Finished.class::isInstance).isPresent()
-                || states.apply(group).filter(state -> state.txns().hasReleased(id)).isPresent()
+        return part(group, id).filter(Vote.Finished.class::isInstance).isPresent()
+                || state(group, id).filter(state -> state.hasReleased(id)).isPresent()
                 || hasEnded.test(group);
     }
 
@@ -140,6 +149,17 @@ final class TxnPlanner {
                 || (txn.isCommitted()
                         && txn.participants().stream()
                                 .allMatch(part -> hasFinished(part.group(), txn.id())));
+    }
+
+    /** Whether a transaction is complete, and this node has all the results that it can get. */
+    boolean hasResponse(Transaction txn) {
+        return isComplete(txn)
+                && txn.participants().stream()
+                        .allMatch(part -> txn.isAborted() || hasResults(part.group(), txn.id()));
+    }
+
+    private boolean hasResults(GroupId group, TxnId id) {
+        return part(group, id).isEmpty() || hasEnded.test(group) || states.hasResults(group, id);
     }
 
     /**
@@ -152,12 +172,11 @@ final class TxnPlanner {
         List<Long> revisions = new ArrayList<>();
         List<Outcome> results = new ArrayList<>();
         for (TxnPart part : txn.txn().parts()) {
-            if (!(part(part.group(), txn.id()).orElse(null)
-                            instanceof PartState.Finished(long revision))
-                    || revision == PartState.Finished.LOST) return NOT_KEPT;
+            if (!(part(part.group(), txn.id()).orElse(null) instanceof Vote.Finished(long revision))
+                    || revision == PartState.Finished.LOST
+                    || !states.hasResults(part.group(), txn.id())) return NOT_KEPT;
             revisions.add(revision);
-            TxnTable.Results its =
-                    states.apply(part.group()).orElseThrow().txns().results(txn.id());
+            TxnTable.Results its = states.results(part.group(), txn.id());
             results.addAll(its.outcomes());
             resultBytesRead += its.bytes();
         }
@@ -208,8 +227,23 @@ final class TxnPlanner {
      */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
         if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);
-        Optional<TxnTable> table = states.apply(id.coordinator()).map(KeyValueMachine::txns);
-        return table.filter(txns -> txns.hasClosed(id)).map(txns -> txns.openFor(participant));
+        return states.state(id.coordinator(), participant)
+                .filter(its -> its.hasClosed(id))
+                .map(TxnState::open);
+    }
+
+    /**
+     * Whether a participant knows its coordinator's state, and the transaction may be open there.
+     */
+    boolean mayBeOpen(TxnId id, GroupId participant) {
+        return states.state(id.coordinator(), participant)
+                .filter(its -> !its.hasClosed(id))
+                .isPresent();
+    }
+
+    /** Whether a participant knows that a transaction is closed. */
+    boolean isClosed(TxnId id, GroupId participant) {
+        return openIfClosed(id, participant).isPresent();
     }
 
     /** The groups that must act before a cross-group transaction can proceed. */

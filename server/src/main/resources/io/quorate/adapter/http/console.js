@@ -8,6 +8,7 @@ import {takeChanges} from "./changes.js";
 import {showGroups} from "./groups.js";
 import {showKeys} from "./keys.js";
 import {showMembers} from "./members.js";
+import {showPlacement} from "./placement.js";
 import {showRings} from "./rings.js";
 import {showStandby} from "./standby.js";
 import {showTransactions} from "./transactions.js";
@@ -41,6 +42,7 @@ function takeMoment(now) {
   if (moments.length > MOMENTS_MAX) moments.shift();
   showMembers(now, moments.at(-2));
   showGroups(now, moments.at(-2));
+  showPlacement(now);
   showRings(now, moments.at(-2));
   showStandby(now);
   showTransactions(now);

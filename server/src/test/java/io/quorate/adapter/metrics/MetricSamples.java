@@ -3,6 +3,7 @@ package io.quorate.adapter.metrics;
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.Idle;
+import io.quorate.replica.placement.PlacementStatus;
 import io.quorate.replica.standby.StandbyStatus;
 
 import java.util.List;
@@ -32,7 +33,8 @@ final class MetricSamples {
                         rings,
                         new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
                         Idle.TXNS,
-                        StandbyStatus.NONE);
+                        StandbyStatus.NONE,
+                        PlacementStatus.NONE);
         return new NodeSample(
                 groups.getFirst().replica(),
                 census,

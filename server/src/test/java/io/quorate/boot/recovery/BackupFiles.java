@@ -5,6 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.snapshot.ContentHash;
@@ -93,6 +94,7 @@ public final class BackupFiles {
     public static Restored restore(
             Bytes file,
             NodeId node,
+            Members founders,
             long clusterId,
             Function<GroupId, MemoryStates> states,
             Disk journal,
@@ -102,6 +104,7 @@ public final class BackupFiles {
             var restorer =
                     new BackupRestorer(
                             node,
+                            founders,
                             backup,
                             clusterId,
                             (group, kind) ->

@@ -125,7 +125,7 @@ class DataDirectoryTest {
         DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         var before = IdentityFile.read(path);
         assertTrue(Files.readString(path.resolve("identity")).contains("format 1"));
-        RosterFile.read(path).write(path);
+        RosterFile.read(path, N1).write(path);
         assertTrue(Files.readString(path.resolve("identity")).contains("format 2"));
         assertEquals(before, IdentityFile.read(path));
     }
@@ -137,7 +137,7 @@ class DataDirectoryTest {
         IdentityFile.raiseFormat(path, IdentityFile.formatOf(8));
         assertTrue(Files.readString(path.resolve("identity")).contains("format 1"));
         IdentityFile.raiseFormat(path, IdentityFile.formatOf(9));
-        RosterFile.read(path).write(path);
+        RosterFile.read(path, N1).write(path);
         assertTrue(Files.readString(path.resolve("identity")).contains("format 3"));
         assertEquals(before, IdentityFile.read(path));
     }

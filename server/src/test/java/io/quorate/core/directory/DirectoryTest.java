@@ -11,6 +11,7 @@ import io.quorate.core.command.Usage;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementSettings;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 
@@ -66,7 +67,13 @@ final class DirectoryTest {
     @Test
     void aDirectoryIsFullWithoutANumberForAnotherGroup() {
         assertTrue(
-                new Directory(1, new GroupId(Integer.MAX_VALUE), List.of(), Zones.NONE, Sites.NONE)
+                new Directory(
+                                1,
+                                new GroupId(Integer.MAX_VALUE),
+                                List.of(),
+                                Zones.NONE,
+                                Sites.NONE,
+                                PlacementSettings.NONE)
                         .isFull());
     }
 

@@ -22,6 +22,7 @@ import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.state.mvcc.Feeds;
 import io.quorate.core.state.mvcc.KeySpan;
@@ -207,8 +208,8 @@ class BulkDeletionTest {
     void aStateThatWasSavedMeanwhileIsRestoredWithoutATraceOfIt() {
         bulk.begin(STEPS - 1);
         bulk.restart();
-        assertTrue(bulk.state.beginEpoch(1));
-        assertTrue(ordinary.state.beginEpoch(1));
+        assertTrue(bulk.state.beginEpoch(1, Members.NONE));
+        assertTrue(ordinary.state.beginEpoch(1, Members.NONE));
         assertEquals(ordinary.rows(), bulk.rows());
     }
 

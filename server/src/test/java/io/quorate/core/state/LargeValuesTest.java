@@ -19,6 +19,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -158,7 +159,7 @@ class LargeValuesTest {
     @Test
     void aRestoreKeepsTheValuesOfAnUnfinishedBulkDelete() {
         beginBulkDelete(state);
-        assertTrue(state.beginEpoch(1));
+        assertTrue(state.beginEpoch(1, Members.NONE));
         assertEquals(3, valuesAfterPurge());
     }
 

@@ -20,6 +20,7 @@ import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.state.table.RevisionJumps;
 import io.quorate.core.store.MemoryStore;
@@ -46,7 +47,7 @@ class RestoreEpochTest {
     }
 
     private void begin() {
-        assertTrue(machine.beginEpoch(CLUSTER));
+        assertTrue(machine.beginEpoch(CLUSTER, Members.NONE));
         assertEquals(scanned(), machine.digest());
     }
 
@@ -97,7 +98,7 @@ class RestoreEpochTest {
     void theEpochGrowsOnlyIfTheStoreAcceptsIt() {
         apply(put("a", "1"));
         store.stall(true);
-        assertFalse(machine.beginEpoch(CLUSTER));
+        assertFalse(machine.beginEpoch(CLUSTER, Members.NONE));
         assertEquals(0, machine.epoch());
         assertEquals(1, machine.revision());
         store.stall(false);
@@ -110,10 +111,10 @@ class RestoreEpochTest {
     @Test
     void aClusterRestoredAfterAnotherGivesOtherRevisionsThanThat() {
         apply(put("a", "1"));
-        machine.beginEpoch(1);
+        machine.beginEpoch(1, Members.NONE);
         long first = machine.revision();
         var again = new KeyValueMachine(new MemoryStore());
-        again.beginEpoch(2);
+        again.beginEpoch(2, Members.NONE);
         assertTrue(Math.abs(first - again.revision()) >= NewEpoch.RESTORE_JUMP_MIN - 1);
     }
 

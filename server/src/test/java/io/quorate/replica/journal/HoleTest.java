@@ -82,7 +82,7 @@ class HoleTest {
         write(written(1, 1, 1));
         lose(1);
         try (Journal interrupted = Journal.open(disk, SMALL)) {
-            interrupted.registerGroups(Rosters.upTo(2));
+            interrupted.registerGroups(Rosters.ofNode(Rosters.upTo(2)));
             interrupted.recovered(G1, LogId.NONE);
         }
         write(new JournalRecord.Repaired());
@@ -110,7 +110,7 @@ class HoleTest {
 
     private Optional<JournalHole> holeOf(GroupId group) throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
-            journal.registerGroups(Rosters.upTo(group.value()));
+            journal.registerGroups(Rosters.ofNode(Rosters.upTo(group.value())));
             journal.recovered(G1, LogId.NONE);
             return journal.recovered(group, LogId.NONE).hole();
         }

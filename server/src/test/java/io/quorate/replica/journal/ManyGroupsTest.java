@@ -110,7 +110,7 @@ class ManyGroupsTest {
 
     private Journal open(Directory roster) throws Exception {
         Journal journal = Journal.open(disk, LIMITS);
-        journal.registerGroups(roster);
+        journal.registerGroups(Rosters.ofNode(roster));
         return journal;
     }
 

@@ -147,7 +147,8 @@ final class GroupReconcilerTest {
                 stored,
                 scheduler,
                 (directory, _) -> followed.add(directory.version()),
-                () -> told);
+                () -> told,
+                new IdleHost());
     }
 
     private Group create(String name) {

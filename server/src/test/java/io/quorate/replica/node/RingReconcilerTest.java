@@ -31,7 +31,13 @@ final class RingReconcilerTest implements Outbox {
     private final List<RingMessage> sent = new ArrayList<>();
     private final GroupScheduler residents = new GroupScheduler(100, () -> 0, _ -> {});
     private final Mailboxes fromPeers =
-            new GroupReconciler(new NodeId("n1"), Directory.EMPTY, residents, (_, _) -> {}, Map::of)
+            new GroupReconciler(
+                            new NodeId("n1"),
+                            Directory.EMPTY,
+                            residents,
+                            (_, _) -> {},
+                            Map::of,
+                            new IdleHost())
                     .rings()
                     .intercept(residents, this);
 

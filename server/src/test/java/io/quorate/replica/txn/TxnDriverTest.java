@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.Grant;
@@ -74,7 +75,12 @@ final class TxnDriverTest {
     }
 
     private TxnDriver driverLeading(List<TxnGroups.Group> led) {
-        var made = new TxnDriver(() -> now, this::post, group -> ended.contains(group));
+        var made =
+                new TxnDriver(
+                        () -> now,
+                        this::post,
+                        group -> ended.contains(group),
+                        new NoPlacedGroups());
         for (TxnGroups.Group group : groups.all()) {
             var role = led.contains(group) ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
             made.register(
@@ -283,5 +289,23 @@ final class TxnDriverTest {
         }
         assertEquals(16, driver.open().size());
         assertInstanceOf(Failure.Overloaded.class, responses.getLast().result.orElseThrow());
+    }
+
+    /** Every member holds every group, so no update is sent. */
+    private static final class NoPlacedGroups implements TxnPeers {
+        @Override
+        public boolean isPlaced(GroupId group) {
+            return false;
+        }
+
+        @Override
+        public List<NodeId> nodes(GroupId group) {
+            return List.of();
+        }
+
+        @Override
+        public void send(GroupId group, NodeId to, TxnUpdate update) {
+            throw new AssertionError(update);
+        }
     }
 }

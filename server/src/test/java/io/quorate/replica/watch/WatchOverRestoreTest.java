@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class WatchOverRestoreTest {
     @BeforeEach
     void restore() {
         machine.apply(put("a", "1"), put("a", "2"));
-        assertTrue(machine.state.beginEpoch(0));
+        assertTrue(machine.state.beginEpoch(0, Members.NONE));
         restored = machine.state.revision();
         var next = CommandCodec.encode(put("a", "new"));
         var entry = Entry.command(1, machine.state.applied().index() + 1, next);

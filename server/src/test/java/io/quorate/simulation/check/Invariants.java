@@ -22,6 +22,7 @@ import io.quorate.simulation.world.RollingUpgrade;
 import io.quorate.simulation.world.Situation;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
@@ -41,6 +42,9 @@ public final class Invariants {
     private final ProtocolInvariants protocol;
     private final List<? extends ObservedNode> nodes;
     private final TreeMap<Long, NodeId> leaders = new TreeMap<>();
+
+    /** The index of each host's latest replica, if that is not the host's own index. */
+    private final Map<Integer, Integer> numbered = new TreeMap<>();
 
     /** The highest term of an entry that any node has applied. */
     private long appliedTerm;
@@ -85,13 +89,32 @@ public final class Invariants {
         whenElected = listener;
     }
 
+    /** A host opens a replica. What is told of that host is about this replica from now on. */
+    public void opened(int host, NodeId id) {
+        if (nodes.get(replicaOn(host)).id.equals(id)) return;
+        InvariantViolation.require(
+                nodes.stream().noneMatch(its -> its.id.equals(id)),
+                "%s is opened again after a later replica",
+                id);
+        if (nodes.get(replicaOn(host)).term > 0) counts.hit(Situation.GROUP_RETURNED_TO_A_NODE);
+        ended(host);
+        numbered.put(host, nodes.size());
+        protocol.add(id);
+    }
+
+    private int replicaOn(int host) {
+        return numbered.getOrDefault(host, host);
+    }
+
     /** A message leaves. */
-    public void onSend(int node, NodeId to, PeerMessage message) {
+    public void onSend(int host, NodeId to, PeerMessage message) {
+        int node = replicaOn(host);
         protocol.onSend(node, to, message);
     }
 
     /** A process begins with what it found. */
-    public void recovered(int node, RecoveredState found) {
+    public void recovered(int host, RecoveredState found) {
+        int node = replicaOn(host);
         ObservedNode seen = nodes.get(node);
         LogId base = found.base();
         InvariantViolation.require(
@@ -111,7 +134,8 @@ public final class Invariants {
     }
 
     /** An engine is about to be told something. */
-    public void input(int node, Engine engine, Input input) {
+    public void input(int host, Engine engine, Input input) {
+        int node = replicaOn(host);
         ObservedNode seen = nodes.get(node);
         if (input instanceof Input.Read(long ticket)) seen.readsOfTurn = ticket;
         if (input instanceof Input.Applied(long index)) seen.appliedInState = index;
@@ -136,7 +160,8 @@ public final class Invariants {
     }
 
     /** An engine asks for something, which is not done yet. */
-    public void effect(int node, Engine engine, Effect effect) {
+    public void effect(int host, Engine engine, Effect effect) {
+        int node = replicaOn(host);
         ObservedNode seen = nodes.get(node);
         protocol.effect(node, engine, effect);
         switch (effect) {
@@ -226,12 +251,14 @@ public final class Invariants {
     }
 
     /** The disk has everything of a node up to a ticket; nobody was told yet. */
-    public void durable(int node, long ticket) {
+    public void durable(int host, long ticket) {
+        int node = replicaOn(host);
         protocol.durable(node, ticket);
     }
 
     /** A turn has ended. */
-    public void onTurnEnded(int node, ReplicaStatus status) {
+    public void onTurnEnded(int host, ReplicaStatus status) {
+        int node = replicaOn(host);
         ObservedNode seen = nodes.get(node);
         EngineStatus engine = status.engine();
         InvariantViolation.require(
@@ -297,18 +324,21 @@ public final class Invariants {
     }
 
     /** Whether a crash would leave a node all committed entries up to an index. */
-    public boolean holds(int node, long index) {
+    public boolean holds(int host, long index) {
+        int node = replicaOn(host);
         return LongStream.rangeClosed(ledger.gap().width() + 1, index)
                 .allMatch(each -> protocol.isDurable(node, each));
     }
 
     /** A process has ended. */
-    public void ended(int node) {
+    public void ended(int host) {
+        int node = replicaOn(host);
         nodes.get(node).isLeader = false;
     }
 
     /** Whether a node was a leader when its last turn ended. */
-    public boolean isLeader(int node) {
+    public boolean isLeader(int host) {
+        int node = replicaOn(host);
         return nodes.get(node).isLeader;
     }
 }

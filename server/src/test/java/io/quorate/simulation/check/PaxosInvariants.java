@@ -35,7 +35,7 @@ final class PaxosInvariants implements ProtocolInvariants, RequiredQuorums {
 
     private final CoverageCounts counts;
     private final ChosenValues choices;
-    private final List<ObservedPaxosNode> nodes;
+    private final List<ObservedPaxosNode> nodes = new ArrayList<>();
     private final Set<Long> roundsLed = new TreeSet<>();
 
     /** The last slot that any node has learned. */
@@ -44,12 +44,17 @@ final class PaxosInvariants implements ProtocolInvariants, RequiredQuorums {
     PaxosInvariants(List<NodeId> ids, Members first, CoverageCounts counts) {
         this.counts = counts;
         choices = new ChosenValues(first, counts);
-        nodes = ids.stream().map(id -> new ObservedPaxosNode(id, choices)).toList();
+        ids.forEach(this::add);
     }
 
     @Override
     public List<ObservedPaxosNode> nodes() {
         return nodes;
+    }
+
+    @Override
+    public void add(NodeId id) {
+        nodes.add(new ObservedPaxosNode(id, choices));
     }
 
     @Override

@@ -20,6 +20,9 @@ interface ProtocolInvariants {
 
     List<? extends ObservedNode> nodes();
 
+    /** Adds a replica, which gets the next index. */
+    void add(NodeId id);
+
     RequiredQuorums electorate();
 
     /** A process begins with what it found. */

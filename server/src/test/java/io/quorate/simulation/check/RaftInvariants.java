@@ -18,6 +18,7 @@ import io.quorate.simulation.world.CoverageCounts;
 import io.quorate.simulation.world.RequiredQuorums;
 import io.quorate.simulation.world.Situation;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,8 @@ final class RaftInvariants implements ProtocolInvariants {
 
     private final CommittedHistory history;
     private final CoverageCounts counts;
-    private final List<ObservedRaftNode> nodes;
+    private final LogHashChains chains = new LogHashChains();
+    private final List<ObservedRaftNode> nodes = new ArrayList<>();
     private final DurableSendCheck leaving;
     private final LiveMemberships memberships;
 
@@ -37,11 +39,7 @@ final class RaftInvariants implements ProtocolInvariants {
             List<NodeId> ids, Members first, CommittedHistory history, CoverageCounts counts) {
         this.history = history;
         this.counts = counts;
-        var chains = new LogHashChains();
-        nodes =
-                ids.stream()
-                        .map(id -> new ObservedRaftNode(id, new ObservedLog(id.name(), chains)))
-                        .toList();
+        ids.forEach(this::add);
         leaving = new DurableSendCheck(nodes);
         memberships = new LiveMemberships(nodes, first, counts);
     }
@@ -49,6 +47,11 @@ final class RaftInvariants implements ProtocolInvariants {
     @Override
     public List<ObservedRaftNode> nodes() {
         return nodes;
+    }
+
+    @Override
+    public void add(NodeId id) {
+        nodes.add(new ObservedRaftNode(id, new ObservedLog(id.name(), chains)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorate.client.core.Input;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
 import io.quorate.client.core.WatchInput;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.WatchSelector;
@@ -56,6 +57,7 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
     private int unread;
     private long sendings;
     private long arrivals;
+    private GroupId log = GroupId.FIRST;
     private Optional<Long> watch = Optional.empty();
 
     SimulatedWatchStream(ClientLink link, Wish request, Owner owner) {
@@ -105,6 +107,7 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
     public void serve(KeyValueMachine state, ReplicaPosition standing) {
         host().crashPoint();
         if (isGivenUp) return;
+        log = link.replica().orElseThrow().log();
         var hub = link.replica().orElseThrow().watches();
         watch = hub.open(request.selector(), request.from(), request.progressNanos(), this);
     }
@@ -176,7 +179,7 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
         if (!host().isUp() || host().life() != life || watch.isEmpty()) return;
         host().process()
                 .orElseThrow()
-                .post(link.group(), new ReplicaInput.FromWatch(what.apply(watch.get())));
+                .post(log, new ReplicaInput.FromWatch(what.apply(watch.get())));
     }
 
     private void end(WatchInput<KeyEvent> input) {

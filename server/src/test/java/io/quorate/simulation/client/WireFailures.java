@@ -94,7 +94,7 @@ public final class WireFailures {
     }
 
     private static LeaderHint hint(NodeId leader) {
-        return new LeaderHint(leader.name(), address(leader));
+        return new LeaderHint(leader.node().name(), address(leader.node()));
     }
 
     /** Where clients find a node. */

@@ -1,6 +1,7 @@
 package io.quorate.simulation.fault;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.ClusterVersion;
@@ -13,6 +14,7 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.planner.NodeLoads;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.SimulatedCluster;
@@ -66,8 +68,8 @@ public final class GroupOperator {
                 cluster.leader().ifPresent(this::create);
             if (!locations.isEmpty()
                     && !groups.haveRingFeatures()
-                    && random.nextInt(TICKS_PER_DELETE) == 0)
-                delete(locations.get(random.nextInt(locations.size())));
+                    && random.nextInt(TICKS_PER_DELETE * (groups.placement().isPresent() ? 2 : 1))
+                            == 0) delete(locations.get(random.nextInt(locations.size())));
         }
         begin();
     }
@@ -95,6 +97,21 @@ public final class GroupOperator {
                         isRing ? Keyspace.Replication.QUORUM : Keyspace.Replication.CONSENSUS,
                         KeyspaceLimits.NONE);
         Route route = isRing ? onRing(members) : inGroup(members);
+        if (route instanceof Route.InGroup group
+                && groups.placement().isPresent()
+                && random.nextInt(5) > 0) {
+            int copies = groups.placement().get().anyCopies(random);
+            List<NodeId> nodes =
+                    new NodeLoads(
+                                    leader.process()
+                                            .orElseThrow()
+                                            .hosting()
+                                            .placement()
+                                            .clusterState())
+                            .placeNewGroup(copies);
+            if (nodes.size() < copies || version < ClusterVersion.WITH_PLACEMENT) return;
+            route = Route.InGroup.placedOn(group.engine(), copies, nodes);
+        }
         ask(leader, GroupId.FIRST, new Command.CreateRoutedKeyspace(keyspace, route));
     }
 

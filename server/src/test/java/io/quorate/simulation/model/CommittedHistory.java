@@ -174,7 +174,7 @@ public final class CommittedHistory {
         applied = index;
         switch (entry.kind()) {
             case NO_OP -> {}
-            case MEMBERSHIP -> state.keyspaces().directory().membersAre(Members.of(entry));
+            case MEMBERSHIP -> state.membersAre(Members.of(entry));
             case COMMAND -> {
                 Command command = CommandCodec.decode(entry.payload());
                 commands.put(entry.id(), command);

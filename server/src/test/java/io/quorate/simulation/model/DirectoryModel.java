@@ -8,15 +8,21 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.PlacementSettings;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.simulation.world.RestoreGap;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The reference model of the directory: the locations of the keyspaces in every version. */
@@ -28,6 +34,43 @@ public final class DirectoryModel {
     private int lastGroup = 1;
     private Members members = Members.NONE;
     private Sites sites = Sites.NONE;
+    private final NavigableMap<Long, Zones> zones = new TreeMap<>(Map.of(0L, Zones.NONE));
+    private PlacementSettings placement = PlacementSettings.NONE;
+    private PlacementListener listener = (_, _, _) -> {};
+
+    /** Is told of each change of placement that the log applies, also of one without effect. */
+    public interface PlacementListener {
+        void changed(PlacementChange change, Directory before, Directory after);
+    }
+
+    public void onPlacementChange(PlacementListener check) {
+        listener = check;
+    }
+
+    public Directory current() {
+        return new Directory(
+                editions.size() - 1,
+                new GroupId(lastGroup),
+                now(),
+                zones.lastEntry().getValue(),
+                sites,
+                placement);
+    }
+
+    void zonesAre(Zones next) {
+        if (next.equals(zones.lastEntry().getValue())) return;
+        zones.put((long) editions.size(), next);
+        editions.add(now());
+    }
+
+    /** The rules of placement are those of production. The listener judges what comes of them. */
+    void changed(PlacementChange change) {
+        Directory before = current();
+        Directory after = PlacementRules.apply(change, before, members);
+        placement = after.placement();
+        while (editions.size() <= after.version()) editions.add(after.locations());
+        listener.changed(change, before, after);
+    }
 
     /** All homes that this cluster has made or restored, ascending by group. */
     public List<KeyspaceLocation> ever() {
@@ -51,15 +94,20 @@ public final class DirectoryModel {
     }
 
     /** Goes on from an edition of another cluster, without that cluster's members. */
-    public void restore(DirectoryModel old, long version, long clusterId) {
+    public void restore(DirectoryModel old, long version, long clusterId, Members first) {
         editions.clear();
         editions.addAll(old.editions.subList(0, Math.toIntExact(version) + 1));
         List<KeyspaceLocation> saved = now();
         ever.clear();
+        placement = PlacementSettings.NONE;
         if (version == 0) return;
+        zones.putAll(old.zones.headMap(version, true));
+        Directory spread = current().restored(clusterId, first);
         for (KeyspaceLocation home : saved) {
             Route route =
                     switch (home.route()) {
+                        case Route.InGroup group when group.placed().isPresent() ->
+                                spread.find(home.group()).orElseThrow().route();
                         case Route.InGroup group -> new Route.InGroup(group.engine(), Members.NONE);
                         case Route.OnRing(Ring ring) -> new Route.OnRing(ring.restored(clusterId));
                     };
@@ -80,14 +128,12 @@ public final class DirectoryModel {
 
     /** The rules of one ring are those of production. Its oracle judges what comes of them. */
     void changed(Command.ChangeRing change) {
-        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE, Sites.NONE);
-        List<KeyspaceLocation> next = directory.after(change, members).locations();
+        List<KeyspaceLocation> next = current().after(change, members).locations();
         if (!next.equals(now())) editions.add(next);
     }
 
     void altered(Keyspace keyspace, Optional<Ring.Target> target) {
-        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE, Sites.NONE);
-        List<KeyspaceLocation> next = directory.altered(keyspace, target).locations();
+        List<KeyspaceLocation> next = current().altered(keyspace, target).locations();
         if (!next.equals(now())) editions.add(next);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.simulation.model;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Compare;
@@ -15,7 +16,10 @@ import io.quorate.core.command.Query;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.Sites;
+import io.quorate.core.placement.Zones;
 import io.quorate.simulation.client.Operation;
 import io.quorate.simulation.client.SimulatedWatcher;
 import io.quorate.simulation.client.WrittenValues;
@@ -45,6 +49,8 @@ public final class StateModel {
     private ClientTableModel clients = new ClientTableModel();
     private CommandOutcomes commands = new CommandOutcomes();
     private ModelListeners listeners;
+    private Members members = Members.NONE;
+    private boolean hasMultiTxns;
     private long revision;
     private long time;
     private long idBase;
@@ -63,6 +69,19 @@ public final class StateModel {
         txns.follow(first.txns);
         keyspaces.found(home.keyspace());
         idBase = (home.group().value() + 1L) << 38;
+    }
+
+    /** A group of one member may be a sole survivor's, so it skips transaction numbers. */
+    void membersAre(Members now) {
+        members = now;
+        keyspaces.directory().membersAre(now);
+        if (now.ids().size() == 1 && hasMultiTxns) txns.skipNumbers();
+    }
+
+    private void versionIs(int version) {
+        if (hasMultiTxns || version < ClusterVersion.WITH_MULTI_TXNS) return;
+        hasMultiTxns = true;
+        if (members.ids().size() == 1 && !members.removed().isEmpty()) txns.skipNumbers();
     }
 
     /** Begins with the commands that a backup contains, and does what a restore does. */
@@ -197,8 +216,12 @@ public final class StateModel {
                     commands.addOutcome(command, leases.look(look.lease(), time));
             case Command.RevokeLease revoke ->
                     commands.addOutcome(command, revoke(effect, revoke.lease()));
-            case Command.CompareDigests _, Command.KeepState _, Command.RaiseVersion _ -> {}
+            case Command.CompareDigests _, Command.KeepState _ -> {}
+            case Command.RaiseVersion(int raised) -> versionIs(raised);
             case Command.ChangeRing change -> keyspaces.directory().changed(change);
+            case Command.SetZones(Zones zones) -> keyspaces.directory().zonesAre(zones);
+            case Command.ChangePlacement(PlacementChange change) ->
+                    keyspaces.directory().changed(change);
             case Command.SetSites(Sites sites) -> keyspaces.directory().sitesAre(sites);
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);
@@ -207,7 +230,6 @@ public final class StateModel {
                     Command.TxnStep _,
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
-                    Command.SetZones _,
                     Command.AlterKeyspace _,
                     Command.AlterRing _,
                     Command.DeleteKeyspace _,

@@ -77,6 +77,10 @@ public final class TxnModel {
         lastNumber = 0;
     }
 
+    void skipNumbers() {
+        lastNumber += 1L << 32;
+    }
+
     public TxnLedger ledger() {
         return ledger.orElseThrow();
     }

@@ -2,11 +2,13 @@ package io.quorate.simulation.node;
 
 import io.quorate.core.BudgetShare;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 import io.quorate.core.PeerBudgetShares;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.dynamo.api.RingMemory;
 import io.quorate.core.dynamo.api.RingValues;
 import io.quorate.core.engine.GroupId;
@@ -18,6 +20,7 @@ import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.replica.Idle;
 import io.quorate.replica.NodeQuotas;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.journal.Journal;
@@ -26,6 +29,7 @@ import io.quorate.replica.node.GroupBudgets;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.Mailboxes;
+import io.quorate.replica.node.PlacementReconciler;
 import io.quorate.replica.standby.PromotionPlan;
 import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.storage.MemoryStates;
@@ -40,7 +44,6 @@ import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.World;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -55,7 +58,7 @@ public final class SimulatedGroupHost {
 
     /** What the journal holds of a group, behind a state with these members. */
     private interface Log {
-        RecoveredState after(GroupId group, LogId applied, Members members)
+        RecoveredState after(GroupId group, NodeId id, LogId applied, Members members)
                 throws IOException, JournalCorruptException;
     }
 
@@ -81,10 +84,18 @@ public final class SimulatedGroupHost {
         world = groups.first().world();
         shares = shares(world.swarm());
         wanted = roster();
-        steward = new GroupReconciler(host.id(), wanted, residents, this::follow, Map::of);
+        var placement = new SimulatedPlacementHost(process, groups);
+        steward =
+                new GroupReconciler(
+                        host.id(),
+                        wanted,
+                        residents,
+                        this::follow,
+                        () -> placement.zones(residents.connected()),
+                        placement);
         standby = new SimulatedStandbyHost(process, groups, residents, steward).newDriver();
         residents.follow(standby::site, standby::wakeNanos);
-        forPeers = standby.intercept(steward.rings().intercept(process, process));
+        forPeers = standby.intercept(steward.intercept(process, process));
     }
 
     /** The node has about as much as one group may use, so that its groups compete. */
@@ -104,6 +115,24 @@ public final class SimulatedGroupHost {
 
     private Directory roster() {
         return host.storage().roster();
+    }
+
+    private Roster own() {
+        return new Roster(roster(), host.id());
+    }
+
+    /** As on a real node, only a replica with a vote serves a placed group. */
+    Optional<Failure> whyNotServe(GroupId group) {
+        return find(group)
+                .filter(
+                        its ->
+                                steward.directory().replicasOf(group).isPresent()
+                                        && !its.engine().view().members().hasVote(its.id()))
+                .map(_ -> new Failure.NotLeader(Optional.empty()));
+    }
+
+    public PlacementReconciler placement() {
+        return steward.placement();
     }
 
     Optional<SimulatedReplica> find(GroupId group) {
@@ -139,19 +168,21 @@ public final class SimulatedGroupHost {
     }
 
     /** Everything up to a ticket is durable, and nobody was told yet. */
-    void durable(GroupId group, long ticket) {
-        if (held.containsKey(group)) held.get(group).durable(ticket);
-        if (rings.containsKey(group)) rings.get(group).durable(ticket);
+    void durable(GroupId log, long ticket) {
+        for (SimulatedReplica replica : held.values()) {
+            if (replica.log().equals(log)) replica.durable(ticket);
+        }
+        if (rings.containsKey(log)) rings.get(log).durable(ticket);
     }
 
     /** Opens group 1, and the groups and rings of the stored roster. */
     void begin(Journal journal) throws IOException, JournalCorruptException {
-        host.storage().deleteEnded();
-        journal.registerGroups(roster());
+        host.storage().deleteRetired(host.id());
+        journal.registerGroups(own());
         Set<GroupId> withHoles = new TreeSet<>();
         Optional<PromotionPlan> plan = host.storage().promotion().pending(host.id());
         Log log =
-                (group, applied, members) -> {
+                (group, id, applied, members) -> {
                     if (plan.isPresent())
                         plan.get()
                                 .carryOut(
@@ -160,13 +191,14 @@ public final class SimulatedGroupHost {
                                         groups.of(group).world().invariants().kind(),
                                         journal,
                                         applied);
-                    if (members.isOnlyVoter(host.id())) journal.requireNoHole();
-                    RecoveredState found = journal.recovered(group, applied).withMembers(members);
+                    if (members.isOnlyVoter(id)) journal.requireNoHole();
+                    RecoveredState found =
+                            journal.recovered(group.logOf(id), applied).withMembers(members);
                     if (found.hole().isPresent()) withHoles.add(group);
                     return found;
                 };
-        hold(world, shelf(GroupId.FIRST, StateKind.KEY_VALUE), host.firstMembers(), log);
-        for (KeyspaceLocation home : roster().locations()) open(home, log);
+        hold(world, host.id(), shelf(GroupId.FIRST, StateKind.KEY_VALUE), host.firstMembers(), log);
+        for (Roster.Assignment replica : own().replicas()) open(replica, log);
         if (plan.isPresent()) host.store(host.storage().promotion().cut());
         host.corruption().recovered(withHoles);
         if (withHoles.size() > 1) world.hit(Situation.HOLE_UNDER_SEVERAL_GROUPS);
@@ -191,22 +223,49 @@ public final class SimulatedGroupHost {
     }
 
     private void store() {
+        if (host.isWitness()) own().replicas().forEach(this::requireMayLoseIfRetired);
         host.storage().store(wanted);
         process.onDisk(process.forceNanos(), this::catchUp);
     }
 
+    /**
+     * A node may lose a replica's files only if its group has ended, or does without it for good.
+     */
+    private void requireMayLoseIfRetired(Roster.Assignment replica) {
+        GroupId group = replica.location().group();
+        if (wanted.hasEnded(group) || !new Roster(wanted, host.id()).isRetired(replica.log()))
+            return;
+        Members members = groups.of(group).memberships().committedMembers();
+        NodeId id = replica.id();
+        InvariantViolation.require(
+                members.isRemoved(id) || (id.replicaNumber() == 0 && members.find(id).isEmpty()),
+                "%s is retired, and %s has %s",
+                id,
+                group,
+                members);
+    }
+
     private void catchUp() throws IOException, JournalCorruptException {
         for (GroupId group : held()) {
-            if (roster().hasEnded(group)) moveOut(group);
+            if (own().isRetired(logOf(group))) moveOut(group);
         }
-        host.storage().deleteEnded();
-        for (KeyspaceLocation home : roster().locations()) {
-            if (!holds(home.group())) open(home, this::nothing);
+        host.storage().deleteRetired(host.id());
+        for (Roster.Assignment replica : own().replicas()) {
+            if (!holds(replica.location().group())) open(replica, this::nothing);
         }
         process.passSoon();
     }
 
-    private RecoveredState nothing(GroupId group, LogId applied, Members members) {
+    private GroupId logOf(GroupId group) {
+        return find(group).map(SimulatedReplica::log).orElse(group);
+    }
+
+    private RecoveredState nothing(GroupId group, NodeId id, LogId applied, Members members) {
+        InvariantViolation.require(
+                !host.isWitness() || host.storage().isFirstOpening(group.logOf(id)),
+                "%s is opened twice with an empty log in %s",
+                id,
+                group);
         if (members.isEmpty() && host.firstMembers().isEmpty())
             world.hit(Situation.GROUP_OPENED_BY_A_NEWCOMER);
         return RecoveredState.NOTHING.withMembers(members);
@@ -216,6 +275,7 @@ public final class SimulatedGroupHost {
         boolean isRing = rings.containsKey(group);
         InvariantViolation.require(
                 !host.isWitness()
+                        || !roster().hasEnded(group)
                         || (isRing ? groups.ring(group).hasEnded() : groups.of(group).hasEnded()),
                 "%s drops %s, whose keyspace is live",
                 host.id(),
@@ -224,14 +284,18 @@ public final class SimulatedGroupHost {
         standby.unregister(group);
         residents.unregister(group);
         steward.rings().unregister(group);
-        process.journal().forget(group);
+        process.journal().forget(logOf(group));
+        if (!isRing) groups.of(group).world().invariants().ended(host.index());
         if (isRing) rings.remove(group).closed();
         else held.remove(group).shares().release();
         host.corruption().repaired(group);
         world.hit(Situation.GROUP_MOVED_OUT);
     }
 
-    private void open(KeyspaceLocation home, Log log) throws IOException, JournalCorruptException {
+    private void open(Roster.Assignment replica, Log log)
+            throws IOException, JournalCorruptException {
+        KeyspaceLocation home = replica.location();
+        host.storage().opened(home.group(), replica.log());
         // A sole survivor may commit a creation that the true history does not have.
         if (groups.directory().ever().stream()
                 .noneMatch(made -> made.keyspace().equals(home.keyspace()))) return;
@@ -254,8 +318,8 @@ public final class SimulatedGroupHost {
                                                                         .isPresent())
                                                 .orElse(0L))))
                     throw new IOException("the store takes no writes");
-                Members first = route.firstMembers(host.id(), host.firstMembers());
-                hold(groups.of(home.group()).world(), shelf, first, log);
+                Members first = route.firstMembers(replica.id(), host.firstMembers());
+                hold(groups.of(home.group()).world(), replica.id(), shelf, first, log);
             }
             case Route.OnRing(Ring ring) -> holdRing(home.group(), ring, log);
         }
@@ -266,21 +330,23 @@ public final class SimulatedGroupHost {
         return StateDirectories.open(files, files, kind);
     }
 
-    private void hold(World its, StateDirectories shelf, Members first, Log log)
+    private void hold(World its, NodeId id, StateDirectories shelf, Members first, Log log)
             throws IOException, JournalCorruptException {
         var replica =
                 new SimulatedReplica(
                         process,
                         its,
+                        id,
                         shelf,
                         state ->
                                 log.after(
                                         its.group(),
+                                        id,
                                         state.applied(),
                                         state.members().orElse(first)),
                         shares.another());
         held.put(its.group(), replica);
-        residents.register(its.group(), replica);
+        residents.register(its.group(), replica.log(), replica);
         steward.register(its.group(), replica.engine(), replica.state());
         standby.register(its.group(), replica.engine().view(), replica.state(), replica);
     }
@@ -288,7 +354,8 @@ public final class SimulatedGroupHost {
     private void holdRing(GroupId id, Ring ring, Log log)
             throws IOException, JournalCorruptException {
         StateDirectories shelf = shelf(id, StateKind.RING);
-        RecoveredState found = log.after(id, RingStore.applied(shelf.live()), Members.NONE);
+        RecoveredState found =
+                log.after(id, host.id(), RingStore.applied(shelf.live()), Members.NONE);
         var replica =
                 new SimulatedRingReplica(
                         process,

@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
+import io.quorate.replica.api.AddressedMessage;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
@@ -130,6 +131,10 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
         if (!entrance.hears(peer, incarnation)) return;
         meet(peer, incarnation, clusterVersion);
         if (!hosting.holds(heard.group())) world.hit(Situation.MESSAGE_FOR_A_GROUP_NOT_HELD);
+        if (heard.message() instanceof AddressedMessage its
+                && hosting.find(heard.group())
+                        .filter(replica -> replica.id().replicaNumber() != its.to())
+                        .isPresent()) world.hit(Situation.MESSAGE_FOR_ANOTHER_REPLICA);
         // A member may answer for a ring that it does not hold, and a fault may strike then.
         guard(
                 () ->
@@ -172,6 +177,7 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
         guard(
                 () ->
                         entrance.whyNotServe()
+                                .or(() -> hosting.whyNotServe(group))
                                 .ifPresentOrElse(request::refuse, () -> post(group, request)));
     }
 

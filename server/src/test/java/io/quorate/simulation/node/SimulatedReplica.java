@@ -8,12 +8,15 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
+import io.quorate.replica.api.AddressedMessage;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.Outbox;
@@ -56,6 +59,7 @@ public final class SimulatedReplica
     private final SimulatedProcess process;
     private final SimulatedHost host;
     private final World world;
+    private final NodeId id;
     private final CorruptionVerdictCheck verdictCheck;
     private final SimulatedStateDirectories disk;
     private final StateDirectories shelf;
@@ -72,12 +76,14 @@ public final class SimulatedReplica
     SimulatedReplica(
             SimulatedProcess process,
             World world,
+            NodeId id,
             StateDirectories shelf,
             Log log,
             GroupBudgets shares)
             throws IOException, JournalCorruptException {
         this.process = process;
         this.world = world;
+        this.id = id;
         this.shelf = shelf;
         this.shares = shares;
         host = process.host();
@@ -87,6 +93,7 @@ public final class SimulatedReplica
         disk.opened(shelf);
         state = new KeyValueMachine(shelf.live(), shares.cache());
         recovered = log.after(state);
+        if (isWitness) world.invariants().opened(host.index(), id);
         if (isWitness) world.invariants().recovered(host.index(), recovered);
         states = new StateWorker(shelf, new SimulatedStateWorker(process), this::post);
         SplittableRandom random =
@@ -98,7 +105,7 @@ public final class SimulatedReplica
                         EngineFactory.create(
                                 world.invariants().kind(),
                                 NodeSettings.of(host, world),
-                                host.id(),
+                                id,
                                 recovered,
                                 random,
                                 shares.log()));
@@ -116,13 +123,22 @@ public final class SimulatedReplica
         var ports = new ReplicaPorts(journal, this, this::flushStore, states, this, watches);
         replica =
                 new Replica(
-                        host.id(),
+                        id,
                         world.group(),
                         engine,
                         state,
                         ports,
                         world.swarm().limits(),
                         shares.quotas());
+    }
+
+    /** Its id in the group. */
+    public NodeId id() {
+        return id;
+    }
+
+    public GroupId log() {
+        return world.group().logOf(id);
     }
 
     GroupBudgets shares() {
@@ -156,7 +172,7 @@ public final class SimulatedReplica
 
     @Override
     public void post(ReplicaInput arrival) {
-        process.post(world.group(), arrival);
+        process.post(log(), arrival);
     }
 
     /** Changes of the membership that still wait in the mailbox are lost. */
@@ -169,9 +185,16 @@ public final class SimulatedReplica
         losesChanges = false;
     }
 
+    /** Without sites, only the planner asks for a switchover, and it waits for the answer. */
+    private boolean isOperatorsChange(ReplicaInput input) {
+        return input instanceof ReplicaInput.Change(MembershipChange change, _)
+                && !(change instanceof MembershipChange.Switchover
+                        && state.directory().sites().equals(Sites.NONE));
+    }
+
     @Override
     public void turn(long now, Queue<ReplicaInput> inputs) {
-        if (losesChanges) inputs.removeIf(arrival -> arrival instanceof ReplicaInput.Change);
+        if (losesChanges) inputs.removeIf(this::isOperatorsChange);
         replica.turn(now, inputs);
         ReplicaStatus status = replica.status();
         if (isWitness) {
@@ -249,15 +272,18 @@ public final class SimulatedReplica
     }
 
     @Override
-    public void send(GroupId group, NodeId to, PeerMessage message) {
+    public void send(GroupId group, NodeId to, PeerMessage sent) {
         if (!process.entrance().takesPart() || host.survival().isPresent()) return;
         host.crashPoint();
+        var addressed =
+                sent instanceof AddressedMessage its ? its : new AddressedMessage(0, 0, sent);
+        PeerMessage message = addressed.message();
         InvariantViolation.require(
                 !(message instanceof LeadershipCheck.Request)
                         || state.clusterVersion() >= ClusterVersion.WITH_LEADERSHIP_CHECKS,
                 "a leader sends a leadership check, which a member may not understand");
-        if (isWitness) world.invariants().onSend(host.index(), to, message);
-        process.hosting().standby().send(group, to, message);
+        if (isWitness) world.invariants().onSend(host.index(), to.replica(addressed.to()), message);
+        process.hosting().standby().send(group, to, sent);
     }
 
     /** The process sends for all groups together, when the pass ends. */

@@ -1,6 +1,8 @@
 package io.quorate.simulation.node;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.MemoryDisk;
@@ -12,8 +14,10 @@ import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A node's disk with the journal and the states on it, and its current faults. */
 public final class SimulatedStorage {
@@ -25,6 +29,8 @@ public final class SimulatedStorage {
     private final SplittableRandom random;
     private final MemoryDisk disk;
     private final Map<GroupId, SimulatedStateDirectories> states = new TreeMap<>();
+    private final Map<GroupId, GroupId> logs = new TreeMap<>();
+    private final Set<GroupId> begunLogs = new TreeSet<>();
     private final List<Runnable> hanging = new ArrayList<>();
     private Directory roster = Directory.EMPTY;
     private PromotionState promotion = PromotionState.NONE;
@@ -54,7 +60,19 @@ public final class SimulatedStorage {
 
     /** Where a group's states are. */
     public SimulatedStateDirectories states(GroupId group) {
-        return states.computeIfAbsent(group, _ -> new SimulatedStateDirectories(random.split()));
+        return states.computeIfAbsent(
+                logs.getOrDefault(group, group),
+                _ -> new SimulatedStateDirectories(random.split()));
+    }
+
+    /** Whether a log begins empty on this disk for the first time. */
+    boolean isFirstOpening(GroupId log) {
+        return begunLogs.add(log);
+    }
+
+    /** A replica of a group is opened. {@link #states} gives its files from now on. */
+    void opened(GroupId group, GroupId log) {
+        logs.put(group, log);
     }
 
     /** The directory that the node has stored last. */
@@ -75,9 +93,9 @@ public final class SimulatedStorage {
         promotion = next;
     }
 
-    /** Deletes the states of the groups that have ended. */
-    void deleteEnded() {
-        states.keySet().removeIf(roster::hasEnded);
+    /** Deletes the states of ended groups and of retired replicas. */
+    void deleteRetired(NodeId self) {
+        states.keySet().removeIf(new Roster(roster, self)::isRetired);
     }
 
     /** The states of any group. */

@@ -7,6 +7,8 @@ import io.quorate.core.vote.Quorums.Purpose;
 
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The quorums that a group needs to make progress. */
 public interface RequiredQuorums {
@@ -24,15 +26,17 @@ public interface RequiredQuorums {
      */
     default boolean isQuorumOfAllLive(Set<NodeId> these) {
         for (Members members : liveMemberships()) {
-            if (!Quorums.of(members).isQuorum(Purpose.ELECT, these)) return false;
+            var replicas = new TreeSet<>(members.ids());
+            replicas.removeIf(replica -> !these.contains(replica.node()));
+            if (!Quorums.of(members).isQuorum(Purpose.ELECT, replicas)) return false;
         }
         return true;
     }
 
     /** Whether a node is in a membership that may yet count. */
     default boolean mayCount(NodeId node) {
-        return committedMembers().find(node).isPresent()
-                || liveMemberships().stream().anyMatch(members -> members.find(node).isPresent());
+        return Stream.concat(Stream.of(committedMembers()), liveMemberships().stream())
+                .anyMatch(members -> NodeId.nodesOf(members.ids()).contains(node));
     }
 
     /** Whether it is certain that a node was removed, and nobody waits for it any more. */

@@ -133,22 +133,34 @@ public record SimulatedBackup(
 
     /** Restores all first members, and then cuts their power. Returns the bases of their logs. */
     public Map<GroupId, LogId> restore(SimulatedCluster cluster, World world) {
-        Set<BackupFiles.Restored> all = new LinkedHashSet<>();
+        Set<Directory> directories = new LinkedHashSet<>();
+        Map<GroupId, LogId> bases = new TreeMap<>();
         for (SimulatedHost host : cluster.hosts()) {
             SimulatedStorage storage = host.storage();
             BackupFiles.Restored restored =
                     BackupFiles.restore(
                             file,
                             host.id(),
+                            host.firstMembers(),
                             clusterId(world),
                             group -> storage.states(group).files(),
                             storage.disk(),
                             world.swarm().journal());
             storage.store(restored.directory());
             storage.losePower();
-            all.add(restored);
+            directories.add(restored.directory());
+            restored.bases()
+                    .forEach(
+                            (group, base) ->
+                                    InvariantViolation.require(
+                                            bases.computeIfAbsent(group, _ -> base).equals(base),
+                                            "%s restores %s to %s",
+                                            host.id(),
+                                            group,
+                                            base));
         }
-        InvariantViolation.require(all.size() == 1, "restored members begin with %s", all);
-        return all.iterator().next().bases();
+        InvariantViolation.require(
+                directories.size() == 1, "restored members begin with %s", directories);
+        return bases;
     }
 }

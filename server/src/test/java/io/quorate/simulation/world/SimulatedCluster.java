@@ -88,7 +88,7 @@ public final class SimulatedCluster {
 
     public SimulatedHost host(NodeId id) {
         for (SimulatedHost host : pool) {
-            if (host.id().equals(id)) return host;
+            if (host.id().equals(id.node())) return host;
         }
         throw new AssertionError("there is no " + id);
     }

@@ -5,6 +5,7 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.simulation.PlacementPlan;
 import io.quorate.simulation.StandbyPlan;
 import io.quorate.simulation.model.DirectoryModel;
 
@@ -47,11 +48,14 @@ public final class SimulatedGroups {
                 .restore(
                         old.directory(),
                         saved.version(),
-                        SimulatedBackup.clusterId(first().world()));
+                        SimulatedBackup.clusterId(first().world()),
+                        firstMembers);
         for (SimulatedGroup group : locations()) {
             GroupId id = group.id();
             group.restore(old.of(id), saved.indexes().get(id), bases.get(id).index());
             group.world().hit(Situation.GROUP_RESTORED);
+            if (directory().current().replicasOf(id).isPresent())
+                group.world().hit(Situation.PLACED_GROUP_RESTORED);
         }
         for (SimulatedRing ring : rings()) {
             GroupId id = ring.id();
@@ -63,6 +67,11 @@ public final class SimulatedGroups {
     /** The sites of the run, if it has two. */
     public Optional<StandbyPlan> standby() {
         return stage.plan().standby();
+    }
+
+    /** The nodes of the run, if it has placed groups. */
+    public Optional<PlacementPlan> placement() {
+        return stage.plan().placement();
     }
 
     /** Whether transactions span them. */

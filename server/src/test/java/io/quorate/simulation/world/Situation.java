@@ -318,7 +318,22 @@ public enum Situation {
     RING_VALUE_EXPIRED(false),
     RING_COUNTER_INCREMENTED(false),
     RING_ELEMENT_ADDED(false),
-    RING_ELEMENT_REMOVED(false);
+    RING_ELEMENT_REMOVED(false),
+    MOVE_FINISHED(false),
+    MOVE_UNDONE(false),
+    CANCELLED_MOVE_FINISHED(false),
+    REPLICA_REPAIRED(false),
+    REPLICA_DRAINED(false),
+    REPLICA_SPREAD(false),
+    REPLICA_BALANCED(false),
+    COPIES_CHANGED(false),
+    GROUP_BECAME_PLACED(false),
+    GROUP_RETURNED_TO_A_NODE(false),
+    MESSAGE_FOR_ANOTHER_REPLICA(false),
+    LATE_PLACEMENT_CHANGE_IGNORED(false),
+    VOTE_GIVEN_TO_A_LEARNER(false),
+    TXN_STEP_SENT_TO_ANOTHER_NODE(false),
+    PLACED_GROUP_RESTORED(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -360,6 +375,11 @@ public enum Situation {
     /** Those that only seeds with all features of rings meet. */
     public static Set<Situation> ofRingFeatures() {
         return EnumSet.range(RING_ALTERED, RING_ELEMENT_REMOVED);
+    }
+
+    /** Those that only seeds with placed groups meet. */
+    public static Set<Situation> ofPlacement() {
+        return EnumSet.range(MOVE_FINISHED, PLACED_GROUP_RESTORED);
     }
 
     /** Whether a large campaign must meet it. */

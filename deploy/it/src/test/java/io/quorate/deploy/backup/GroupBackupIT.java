@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
@@ -61,6 +62,17 @@ class GroupBackupIT {
             cluster.start(survivor);
             survivor.awaitReady();
             replaceEverywhere(survivor.clientAddress(), "restored ", "alone ");
+
+            // A new placed group must begin in the epoch that the recovery has begun.
+            try (var client = LongTimeoutClient.of(survivor.clientAddress())) {
+                long epoch =
+                        client.keyspaces()
+                                .createPlaced("placed", KeyspaceLimits.NONE, 1, "")
+                                .header()
+                                .epoch();
+                assertEquals(
+                        epoch, client.keyspace("placed").get(Bytes.utf8("k")).header().epoch());
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -143,6 +144,7 @@ class ConsoleIT {
                 }
             }
             cluster.kvctl(0, "keyspace", "create", "orders", "--max-keys", "20", "--group", "new");
+            Eventually.holds(() -> cluster.kvctl(0, "group", "set-copies", "orders", "3"));
             cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
             cluster.awaitReplicas("carts");
             put(client.keyspace("carts"), "cart/7", "milk", "tea");
@@ -218,6 +220,9 @@ class ConsoleIT {
     private static void assertShowsGroupsAndSiblings(Chromium browser) {
         browser.await(textOf("groups-sums") + ".startsWith('2 groups')");
         browser.await("document.querySelectorAll('#groups .good').length === 2");
+        browser.await(
+                textOf("placement")
+                        + ".match(/^orders3 of 3(replica)*leader(replica)*$/) !== null");
         browser.await("document.querySelectorAll('#rings .good').length === 3");
         browser.await("document.querySelector('#rings .siblings').textContent === '1'");
         click(browser, "keyspaces", "carts");

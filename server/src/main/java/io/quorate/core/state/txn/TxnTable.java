@@ -252,6 +252,11 @@ public final class TxnTable {
         return Collections.unmodifiableSortedMap(parts);
     }
 
+    /** This group's parts of the transactions of one coordinator. */
+    public SortedMap<TxnId, PartState> partsOf(GroupId coordinator) {
+        return parts().subMap(new TxnId(coordinator, 0), new TxnId(coordinator, Long.MAX_VALUE));
+    }
+
     public Optional<PartState> part(TxnId id) {
         return Optional.ofNullable(parts.get(id));
     }
@@ -261,7 +266,12 @@ public final class TxnTable {
      * finished by every group.
      */
     public boolean hasReleased(TxnId id) {
-        return open.getOrDefault(id.coordinator(), OpenTxns.UNKNOWN).isClosed(id.number());
+        return released(id.coordinator()).isClosed(id.number());
+    }
+
+    /** What this group has learned from a coordinator about its closed transactions. */
+    public OpenTxns released(GroupId coordinator) {
+        return open.getOrDefault(coordinator, OpenTxns.UNKNOWN);
     }
 
     /** Records this group's vote on a transaction. A yes vote locks the keys. */
@@ -331,12 +341,10 @@ public final class TxnTable {
      * removes this group's part of each of them.
      */
     public void release(GroupId coordinator, OpenTxns news) {
-        OpenTxns known = open.getOrDefault(coordinator, OpenTxns.UNKNOWN).merge(news);
+        OpenTxns known = released(coordinator).merge(news);
         rows.put(TxnRows.key(TxnRows.OPEN, coordinator), TxnRows.row(known::write));
         rows.put(open, coordinator, known);
-        var ofCoordinator =
-                parts.subMap(new TxnId(coordinator, 0), new TxnId(coordinator, Long.MAX_VALUE));
-        for (TxnId id : List.copyOf(ofCoordinator.keySet())) {
+        for (TxnId id : List.copyOf(partsOf(coordinator).keySet())) {
             if (known.isClosed(id.number())) drop(id);
         }
     }

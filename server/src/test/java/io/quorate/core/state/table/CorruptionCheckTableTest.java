@@ -15,6 +15,7 @@ import io.quorate.core.command.DigestReport.Weight;
 import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 
@@ -61,7 +62,7 @@ class CorruptionCheckTableTest {
     @Test
     void aNewEpochHasNoReports() {
         assertTrue(compare(ONE, OTHER));
-        assertTrue(machine.beginEpoch(7));
+        assertTrue(machine.beginEpoch(7, Members.NONE));
         assertEquals(DigestReports.NONE, machine.digestReports());
         machine = new KeyValueMachine(store);
         assertEquals(DigestReports.NONE, machine.digestReports());

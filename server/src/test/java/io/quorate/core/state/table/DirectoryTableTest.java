@@ -79,7 +79,7 @@ final class DirectoryTableTest {
     @Test
     void theDigestCoversTheDirectoryAndTheRowsOfAFoundedGroup() {
         create("orders");
-        assertTrue(state.beginEpoch(7));
+        assertTrue(state.beginEpoch(7, Members.NONE));
         KeyspaceLocation home = state.directory().locations().getFirst();
         assertEquals(new Route.InGroup(EngineKind.RAFT, Members.NONE), home.route());
         Store own = new MemoryStore();
@@ -104,7 +104,7 @@ final class DirectoryTableTest {
             InitialState.writeIfAbsent(
                     own, new KeyspaceLocation(new GroupId(number), home.keyspace(), ROUTE), 0);
             var group = new KeyValueMachine(own);
-            assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1));
+            assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1, Members.NONE));
             Bytes grant = CommandCodec.encode(new Command.GrantLease(0, 60_000_000_000L));
             group.apply(List.of(Entry.command(1, group.applied().index() + 1, grant)));
             long lease = group.leases(Owner.ANYONE).getFirst();
@@ -134,7 +134,7 @@ final class DirectoryTableTest {
         assertEquals(
                 "edition 2: a1 FULL, b1 LEAVING, b2 NEW",
                 stored.locations().getFirst().ring().orElseThrow().toString());
-        assertTrue(state.beginEpoch(7));
+        assertTrue(state.beginEpoch(7, Members.NONE));
         assertEquals(zones, state.directory().zones());
     }
 

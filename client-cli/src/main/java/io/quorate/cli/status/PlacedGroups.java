@@ -1,0 +1,33 @@
+package io.quorate.cli.status;
+
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Placement;
+import io.quorate.client.core.Reason;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the placed groups, which a member lists only if it holds them. */
+public final class PlacedGroups {
+
+    private PlacedGroups() {}
+
+    /** All placed groups. A cluster of an older release has none. */
+    public static List<Placement.Group> of(KvClient client) {
+        try {
+            return client.placement().status().groups();
+        } catch (KvException why) {
+            if (why.reason() == Reason.UNSUPPORTED) return List.of();
+            throw why;
+        }
+    }
+
+    /** The members that hold a group; empty if the group is on all members. */
+    static Optional<List<String>> replicas(List<Placement.Group> placed, int group) {
+        return placed.stream()
+                .filter(its -> its.number() == group)
+                .findAny()
+                .map(Placement.Group::replicas);
+    }
+}

@@ -1,0 +1,197 @@
+package io.quorate.core.directory;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.PlacementChange.BeginMove;
+import io.quorate.core.placement.PlacementChange.CancelMove;
+import io.quorate.core.placement.PlacementChange.EndMove;
+import io.quorate.core.placement.PlacementChange.SetCopies;
+import io.quorate.core.placement.PlacementChange.SetDraining;
+import io.quorate.core.placement.PlacementChange.SetPaused;
+import io.quorate.core.placement.PlacementChange.SetVoters;
+import io.quorate.core.placement.PlacementSettings;
+import io.quorate.core.placement.ReplicaMove;
+import io.quorate.core.placement.ReplicaSet;
+
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Checks and applies changes of placement. The member that takes a request checks it, to name the
+ * cause of a refusal. Each member checks it again at apply, and ignores it if it no longer fits.
+ */
+public final class PlacementRules {
+
+    /** Why placed groups and a second site refuse each other. */
+    public static final String ONE_SITE_ONLY =
+            "a cluster cannot have both placed groups and a second site";
+
+    private PlacementRules() {}
+
+    /** The directory after a change; unchanged if {@link #whyNot} objects to it. */
+    public static Directory apply(PlacementChange change, Directory directory, Members cluster) {
+        if (whyNot(change, directory, cluster).isPresent()) return directory;
+        PlacementSettings settings = directory.placement();
+        return switch (change) {
+            case BeginMove begin -> begin(begin, directory);
+            case CancelMove(GroupId group, _) -> update(directory, group, ReplicaSet::cancel);
+            case EndMove(GroupId group, _, boolean isFinished) ->
+                    update(directory, group, isFinished ? ReplicaSet::finish : ReplicaSet::undo);
+            case SetCopies(GroupId group, int copies, var members) ->
+                    directory.with(
+                            group,
+                            directory
+                                    .replicasOf(group)
+                                    .orElse(ReplicaSet.of(copies, members))
+                                    .withCopies(copies));
+            case SetDraining(NodeId node, boolean isDraining) -> {
+                var nodes = new TreeSet<>(settings.draining());
+                if (isDraining) nodes.add(node);
+                else nodes.remove(node);
+                yield directory.with(settings.withDraining(nodes));
+            }
+            case SetPaused(boolean isPaused) -> directory.with(settings.withPause(isPaused));
+            case SetVoters(int voters) -> directory.with(settings.withVoters(voters));
+        };
+    }
+
+    private static Directory begin(BeginMove begin, Directory directory) {
+        PlacementSettings settings = directory.placement().withNextReplica();
+        ReplicaSet set = directory.replicasOf(begin.group()).orElseThrow();
+        var move =
+                new ReplicaMove(
+                        begin.from().flatMap(set::replicaOn),
+                        begin.to().map(node -> node.replica(settings.lastReplica())),
+                        begin.reason(),
+                        false);
+        return directory.with(settings).with(begin.group(), set.begin(move));
+    }
+
+    private static Directory update(
+            Directory directory, GroupId group, UnaryOperator<ReplicaSet> change) {
+        return directory.with(group, change.apply(directory.replicasOf(group).orElseThrow()));
+    }
+
+    /** Why a change does not fit the directory and the cluster's members; empty if it does. */
+    public static Optional<String> whyNot(
+            PlacementChange change, Directory directory, Members cluster) {
+        if (directory.sites().areSeveral()) return Optional.of(ONE_SITE_ONLY);
+        return switch (change) {
+            case BeginMove begin ->
+                    ofPlaced(directory, begin.group(), set -> whyNot(begin, set))
+                            .or(
+                                    () ->
+                                            begin.to()
+                                                    .flatMap(
+                                                            to ->
+                                                                    whyNoTarget(
+                                                                            to, directory,
+                                                                            cluster)));
+            case CancelMove(GroupId group, long move) ->
+                    ofPlaced(
+                            directory,
+                            group,
+                            set -> whyNotOpen(set, move).or(() -> whyNoCancel(set)));
+            case EndMove(GroupId group, long move, _) ->
+                    ofPlaced(directory, group, set -> whyNotOpen(set, move));
+            case SetCopies set -> whyNot(set, directory, cluster);
+            case SetDraining(NodeId node, boolean isDraining) ->
+                    when(
+                            cluster.find(node).isEmpty()
+                                    && (isDraining
+                                            || !directory.placement().draining().contains(node)),
+                            node + " is not a member");
+            case SetPaused _ -> Optional.empty();
+            case SetVoters(int voters) ->
+                    when(
+                            voters < 0 || voters > PlacementSettings.VOTERS_MAX,
+                            "the planner keeps at most "
+                                    + PlacementSettings.VOTERS_MAX
+                                    + " voters");
+        };
+    }
+
+    private static Optional<String> ofPlaced(
+            Directory directory, GroupId group, Function<ReplicaSet, Optional<String>> check) {
+        String notPlaced =
+                "group "
+                        + group.value()
+                        + " is on all members: place it with 'kvctl group set-copies'";
+        return whyNoGroup(directory, group)
+                .or(() -> directory.replicasOf(group).map(check).orElse(Optional.of(notPlaced)));
+    }
+
+    private static Optional<String> whyNoGroup(Directory directory, GroupId group) {
+        if (group.isFirst()) return Optional.of("group 1 is always on all members");
+        Optional<KeyspaceLocation> location = directory.find(group);
+        if (location.isEmpty()) return Optional.of("there is no group " + group.value());
+        return when(
+                location.get().ring().isPresent(),
+                "group "
+                        + group.value()
+                        + " is a quorum keyspace: move it with 'kvctl keyspace alter'");
+    }
+
+    private static Optional<String> whyNot(BeginMove begin, ReplicaSet set) {
+        String group = "group " + begin.group().value();
+        if (set.move().isPresent() || set.moves() != begin.after())
+            return Optional.of(group + " has another move");
+        if (begin.from().isPresent() && set.replicaOn(begin.from().get()).isEmpty())
+            return Optional.of(begin.from().get() + " has no replica of " + group);
+        if (begin.to().flatMap(set::replicaOn).isPresent())
+            return Optional.of(begin.to().get() + " has a replica of " + group + " already");
+        boolean hasSurplus = begin.from().isPresent() && set.replicas().size() > set.copies();
+        return when(begin.to().isEmpty() && !hasSurplus, group + " has no replica to spare");
+    }
+
+    /** Why a node may get no replica, as far as group 1's log tells. */
+    public static Optional<String> whyNoTarget(NodeId node, Directory directory, Members cluster) {
+        Optional<Member> member =
+                cluster.find(node).filter(it -> it.next() != Member.Suffrage.GONE);
+        if (member.isEmpty()) return Optional.of(node + " is not a member");
+        if (directory.placement().draining().contains(node))
+            return Optional.of(node + " is draining");
+        // Only a logged incarnation lets every member refuse the node if it loses its disk.
+        return when(member.get().incarnation().isEmpty(), node + " has not joined yet");
+    }
+
+    private static Optional<String> whyNotOpen(ReplicaSet set, long move) {
+        return when(set.move().isEmpty() || set.moves() != move, "the group has no open move");
+    }
+
+    /** A leader with an old directory would go on with a removal, and nothing could stop it. */
+    private static Optional<String> whyNoCancel(ReplicaSet set) {
+        return when(
+                set.move().orElseThrow().added().isEmpty(),
+                "a move that only removes a replica cannot be cancelled");
+    }
+
+    private static Optional<String> whyNot(SetCopies set, Directory directory, Members cluster) {
+        boolean hasMembers = !cluster.isChanging() && cluster.ids().equals(set.members());
+        return whyNoGroup(directory, set.group())
+                .or(() -> whyInvalidCopies(set.copies(), cluster))
+                .or(
+                        () ->
+                                when(
+                                        directory.replicasOf(set.group()).isEmpty() && !hasMembers,
+                                        "the cluster's members are changing"));
+    }
+
+    public static Optional<String> whyInvalidCopies(int copies, Members cluster) {
+        if (copies < 1 || copies > ReplicaSet.COPIES_MAX)
+            return Optional.of("a group has 1 to " + ReplicaSet.COPIES_MAX + " copies");
+        int nodes = cluster.ids().size();
+        return when(
+                copies > nodes,
+                copies + " copies need as many members, and the cluster has " + nodes);
+    }
+
+    private static Optional<String> when(boolean isWrong, String why) {
+        return isWrong ? Optional.of(why) : Optional.empty();
+    }
+}

@@ -1,0 +1,105 @@
+package io.quorate.core.placement;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** A change of placement, for group 1's log. One that comes late or twice has no effect. */
+public sealed interface PlacementChange {
+
+    /**
+     * Begins a move of a group's replica from one node to another.
+     *
+     * @param after the number of the group's last move, on which this plan builds
+     * @param from empty if the group only gains a replica
+     * @param to empty if it only loses one
+     */
+    record BeginMove(
+            GroupId group,
+            long after,
+            Optional<NodeId> from,
+            Optional<NodeId> to,
+            ReplicaMove.Reason reason)
+            implements PlacementChange {}
+
+    record CancelMove(GroupId group, long move) implements PlacementChange {}
+
+    /** Records how the group's log has ended a move, and retires the replica that it removed. */
+    record EndMove(GroupId group, long move, boolean isFinished) implements PlacementChange {}
+
+    /**
+     * Sets how many replicas a group should have.
+     *
+     * @param members matters only if the group is on all members. They become its replicas
+     */
+    record SetCopies(GroupId group, int copies, SortedSet<NodeId> members)
+            implements PlacementChange {}
+
+    record SetDraining(NodeId node, boolean isDraining) implements PlacementChange {}
+
+    record SetPaused(boolean isPaused) implements PlacementChange {}
+
+    record SetVoters(int voters) implements PlacementChange {}
+
+    /** The kinds of changes. Never reorder: constants are stored by ordinal. */
+    enum Kind {
+        BEGIN_MOVE,
+        CANCEL_MOVE,
+        END_MOVE,
+        SET_COPIES,
+        SET_DRAINING,
+        SET_PAUSED,
+        SET_VOTERS
+    }
+
+    default void write(RowWriter to) {
+        switch (this) {
+            case BeginMove it -> {
+                to.choice(Kind.BEGIN_MOVE).varint(it.group.value()).varint(it.after);
+                to.optional(it.from, to::node).optional(it.to, to::node).choice(it.reason);
+            }
+            case CancelMove it ->
+                    to.choice(Kind.CANCEL_MOVE).varint(it.group.value()).varint(it.move);
+            case EndMove it ->
+                    to.choice(Kind.END_MOVE)
+                            .varint(it.group.value())
+                            .varint(it.move)
+                            .flag(it.isFinished);
+            case SetCopies it ->
+                    to.choice(Kind.SET_COPIES)
+                            .varint(it.group.value())
+                            .varint(it.copies)
+                            .list(it.members, to::node);
+            case SetDraining it -> to.choice(Kind.SET_DRAINING).node(it.node).flag(it.isDraining);
+            case SetPaused it -> to.choice(Kind.SET_PAUSED).flag(it.isPaused);
+            case SetVoters it -> to.choice(Kind.SET_VOTERS).varint(it.voters);
+        }
+    }
+
+    static PlacementChange read(RowReader from) {
+        return switch (from.choice(Kind.values())) {
+            case BEGIN_MOVE ->
+                    new BeginMove(
+                            new GroupId(from.intVarint()),
+                            from.varint(),
+                            from.optional(from::node),
+                            from.optional(from::node),
+                            from.choice(ReplicaMove.Reason.values()));
+            case CANCEL_MOVE -> new CancelMove(new GroupId(from.intVarint()), from.varint());
+            case END_MOVE -> new EndMove(new GroupId(from.intVarint()), from.varint(), from.flag());
+            case SET_COPIES ->
+                    new SetCopies(
+                            new GroupId(from.intVarint()),
+                            from.intVarint(),
+                            new TreeSet<>(from.list(from::node)));
+            case SET_DRAINING -> new SetDraining(from.node(), from.flag());
+            case SET_PAUSED -> new SetPaused(from.flag());
+            case SET_VOTERS -> new SetVoters(from.intVarint());
+        };
+    }
+}

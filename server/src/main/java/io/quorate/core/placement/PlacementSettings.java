@@ -1,0 +1,59 @@
+package io.quorate.core.placement;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What the directory keeps about placement beside the groups' replica sets.
+ *
+ * @param lastReplica the highest number that a replica was ever given
+ * @param draining the members that are to give up their replicas, and get no new ones
+ * @param isPaused whether the planner begins and cancels no moves
+ * @param voters how many voters the planner keeps in group 1; 0 leaves that to the operator
+ */
+public record PlacementSettings(
+        int lastReplica, SortedSet<NodeId> draining, boolean isPaused, int voters) {
+
+    /** The settings of a cluster that has never asked for placement. */
+    public static final PlacementSettings NONE =
+            new PlacementSettings(0, new TreeSet<>(), false, 0);
+
+    public static final int VOTERS_MAX = 9;
+
+    public PlacementSettings {
+        draining = Collections.unmodifiableSortedSet(new TreeSet<>(draining));
+    }
+
+    public PlacementSettings withNextReplica() {
+        return new PlacementSettings(lastReplica + 1, draining, isPaused, voters);
+    }
+
+    public PlacementSettings withDraining(SortedSet<NodeId> nodes) {
+        return new PlacementSettings(lastReplica, nodes, isPaused, voters);
+    }
+
+    public PlacementSettings withPause(boolean pauses) {
+        return new PlacementSettings(lastReplica, draining, pauses, voters);
+    }
+
+    public PlacementSettings withVoters(int count) {
+        return new PlacementSettings(lastReplica, draining, isPaused, count);
+    }
+
+    public void write(RowWriter to) {
+        to.varint(lastReplica).list(draining, to::node).flag(isPaused).varint(voters);
+    }
+
+    public static PlacementSettings read(RowReader from) {
+        return new PlacementSettings(
+                from.intVarint(),
+                new TreeSet<>(from.list(from::node)),
+                from.flag(),
+                from.intVarint());
+    }
+}

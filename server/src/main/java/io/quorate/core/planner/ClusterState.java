@@ -1,0 +1,89 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The picture of the cluster from which a plan is made.
+ *
+ * @param members those of group 1
+ * @param nodes one for each member
+ * @param groups the placed groups that have a leader
+ */
+public record ClusterState(
+        Directory directory,
+        Members members,
+        SortedMap<NodeId, NodeState> nodes,
+        SortedMap<GroupId, Group> groups) {
+
+    /** A placed group, as its leader's node has reported it. {@code bytes} is its store's size. */
+    public record Group(NodeId leader, long bytes) {}
+
+    /** The replica sets of all placed groups. */
+    public SortedMap<GroupId, ReplicaSet> replicaSets() {
+        var sets = new TreeMap<GroupId, ReplicaSet>();
+        for (KeyspaceLocation location : directory.locations())
+            location.placed().ifPresent(set -> sets.put(location.group(), set));
+        return sets;
+    }
+
+    /** A node that is no member is dead. */
+    NodeState.Health health(NodeId node) {
+        NodeState state = nodes.get(node);
+        return state == null ? NodeState.Health.DEAD : state.health();
+    }
+
+    public boolean isUp(NodeId node) {
+        return health(node) == NodeState.Health.UP;
+    }
+
+    boolean isDraining(NodeId node) {
+        return directory.placement().draining().contains(node);
+    }
+
+    /** Whether a third of the members is silent. That looks more like a fault of the network. */
+    boolean hasOutage() {
+        return 3 * nodes.values().stream().filter(node -> !node.isUp()).count() >= nodes.size();
+    }
+
+    long bytes(GroupId group) {
+        Group reported = groups.get(group);
+        return reported == null ? 0 : reported.bytes();
+    }
+
+    /** The spread of replicas on these nodes. Nodes that are no members do not count. */
+    public Spread spread(Collection<NodeId> holders) {
+        List<String> zones = new ArrayList<>();
+        List<String> hosts = new ArrayList<>();
+        for (NodeId holder : holders) {
+            NodeState node = nodes.get(holder);
+            if (node == null) continue;
+            if (!zones.contains(node.zone())) zones.add(node.zone());
+            if (!hosts.contains(node.host())) hosts.add(node.host());
+        }
+        return new Spread(zones.size(), hosts.size());
+    }
+
+    /** The spread of these nodes with one more. */
+    Spread spread(Collection<NodeId> holders, NodeId added) {
+        List<NodeId> all = new ArrayList<>(holders);
+        all.add(added);
+        return spread(all);
+    }
+
+    static List<NodeId> without(Collection<NodeId> nodes, NodeId one) {
+        List<NodeId> others = new ArrayList<>(nodes);
+        others.remove(one);
+        return others;
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.ReplicaSet;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+
+/** Evens out how many placed groups each node leads. */
+public final class LeaderPlanner {
+
+    /** Each transfer pauses a group's writes for a moment, so a plan has few. */
+    private static final int TRANSFERS_MAX = 4;
+
+    /** The leader of a group, on one node, should hand over to the replica on another. */
+    public record Transfer(GroupId group, NodeId from, NodeId to) {}
+
+    private LeaderPlanner() {}
+
+    /** Transfers from nodes that lead at least two groups more than the receiver. */
+    public static List<Transfer> plan(ClusterState cluster) {
+        List<Transfer> transfers = new ArrayList<>();
+        if (cluster.directory().placement().isPaused()) return transfers;
+        Map<NodeId, Integer> led = new TreeMap<>();
+        cluster.groups().values().forEach(group -> led.merge(group.leader(), 1, Integer::sum));
+        ToIntFunction<NodeId> count = node -> led.getOrDefault(node, 0);
+        SortedMap<GroupId, ReplicaSet> sets = cluster.replicaSets();
+        for (GroupId group : cluster.groups().keySet()) {
+            if (transfers.size() == TRANSFERS_MAX || sets.get(group).move().isPresent()) continue;
+            NodeId from = cluster.groups().get(group).leader();
+            Optional<NodeId> to =
+                    sets.get(group).nodes().stream()
+                            .filter(
+                                    node ->
+                                            cluster.isUp(node)
+                                                    && !cluster.isDraining(node)
+                                                    && !cluster.nodes().get(node).disk().isFull())
+                            .min(Comparator.comparingInt(count))
+                            .filter(node -> count.applyAsInt(node) + 2 <= count.applyAsInt(from));
+            if (to.isEmpty()) continue;
+            transfers.add(new Transfer(group, from, to.get()));
+            led.merge(from, -1, Integer::sum);
+            led.merge(to.get(), 1, Integer::sum);
+        }
+        return transfers;
+    }
+}

@@ -1,0 +1,297 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.ReplicaMove;
+import io.quorate.core.placement.ReplicaMove.Reason;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.planner.NodeState.Health;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+
+/**
+ * Plans the moves of replicas. Its rules have the order of {@link Reason}. Each move improves one
+ * rule and harms no earlier one, so the planner comes to rest. No move lowers the number of a
+ * group's zones or hosts, unless the group has too many replicas.
+ */
+public final class MovePlanner {
+
+    /** A group must change its replicas. {@code from} is the node that gives one up, if any. */
+    private record Need(GroupId group, Reason reason, Optional<NodeId> from) {}
+
+    private final ClusterState cluster;
+    private final SortedMap<GroupId, ReplicaSet> sets;
+    private final NodeLoads loads;
+    private final List<PlacementChange> changes = new ArrayList<>();
+    private final List<MovePlan.Obstacle> obstacles = new ArrayList<>();
+
+    /** The nodes of the groups that have no move, no need of one, a leader, and all replicas up. */
+    private final SortedMap<GroupId, List<NodeId>> movable = new TreeMap<>();
+
+    private MovePlanner(ClusterState cluster) {
+        this.cluster = cluster;
+        this.sets = cluster.replicaSets();
+        this.loads = new NodeLoads(cluster);
+    }
+
+    public static MovePlan plan(ClusterState cluster) {
+        var planner = new MovePlanner(cluster);
+        planner.meetNeeds();
+        if (!cluster.directory().placement().isPaused()) {
+            planner.widenSpreads();
+            planner.relieveDisks();
+            planner.balance();
+        }
+        return new MovePlan(planner.changes, planner.obstacles);
+    }
+
+    private List<NodeId> nodesOf(GroupId group) {
+        return List.copyOf(NodeId.nodesOf(sets.get(group).replicas()));
+    }
+
+    private void meetNeeds() {
+        List<Need> needs = new ArrayList<>();
+        for (GroupId group : sets.keySet()) {
+            ReplicaSet set = sets.get(group);
+            List<NodeId> nodes = nodesOf(group);
+            Optional<Need> need = needOf(group, nodes);
+            if (set.move().isPresent()) {
+                if (mustCancel(set.move().get(), nodes))
+                    changes.add(new PlacementChange.CancelMove(group, set.moves()));
+            } else if (need.isPresent()) {
+                needs.add(need.get());
+            } else if (cluster.groups().containsKey(group)
+                    && nodes.stream().allMatch(cluster::isUp)) {
+                movable.put(group, nodes);
+            }
+        }
+        needs.sort(Comparator.comparing(Need::reason));
+        needs.forEach(this::meet);
+    }
+
+    /** Whether a move cannot finish, or keeps the group from a repair that is more urgent. */
+    private boolean mustCancel(ReplicaMove move, List<NodeId> nodes) {
+        if (move.isCancelled()
+                || move.added().isEmpty()
+                || cluster.directory().placement().isPaused()) return false;
+        NodeId target = move.added().get().node();
+        if (cluster.health(target).compareTo(Health.STALLED) >= 0
+                || cluster.isDraining(target)
+                || cluster.nodes().get(target).disk().isFull()) return true;
+        boolean isUrgent = move.old().map(old -> isDead(old.node())).orElse(true);
+        return !isUrgent
+                && move.reason() != Reason.OPERATOR
+                && nodes.stream().anyMatch(this::isDead);
+    }
+
+    private boolean isDead(NodeId node) {
+        return cluster.health(node) == Health.DEAD;
+    }
+
+    private Optional<Need> needOf(GroupId group, List<NodeId> nodes) {
+        int surplus = nodes.size() - sets.get(group).copies();
+        if (surplus > 0)
+            return Optional.of(new Need(group, Reason.COPIES, Optional.of(leastNeeded(nodes))));
+        Optional<NodeId> dead =
+                nodes.stream()
+                        .filter(this::isDead)
+                        .min(Comparator.comparing(cluster.nodes()::containsKey));
+        if (dead.isPresent()) return Optional.of(new Need(group, Reason.REPAIR, dead));
+        Optional<NodeId> draining =
+                nodes.stream().filter(cluster::isDraining).min(Comparator.comparing(cluster::isUp));
+        if (surplus < 0
+                && (draining.isEmpty() || !loads.targets(group, nodes, Optional.empty()).isEmpty()))
+            return Optional.of(new Need(group, Reason.COPIES, Optional.empty()));
+        return draining.map(node -> new Need(group, Reason.DRAIN, Optional.of(node)));
+    }
+
+    /** The node whose replica a group misses least. */
+    private NodeId leastNeeded(List<NodeId> nodes) {
+        return Collections.max(
+                nodes,
+                Comparator.comparing(cluster::health)
+                        .thenComparing(cluster::isDraining)
+                        .thenComparing(node -> cluster.spread(ClusterState.without(nodes, node)))
+                        .thenComparingInt(loads::replicas));
+    }
+
+    private void meet(Need need) {
+        List<NodeId> nodes = nodesOf(need.group);
+        List<NodeId> staying =
+                need.from.map(from -> ClusterState.without(nodes, from)).orElse(nodes);
+        Optional<String> wait = whyWait(need, staying);
+        if (wait.isPresent()) block(need, wait.get());
+        else if (nodes.size() > sets.get(need.group).copies()) begin(need, Optional.empty());
+        else moveToBest(need, nodes, staying);
+    }
+
+    private Optional<String> whyWait(Need need, List<NodeId> staying) {
+        if (cluster.directory().placement().isPaused()) return Optional.of("placement is paused");
+        if (!cluster.groups().containsKey(need.group))
+            return Optional.of("the group has no leader");
+        boolean isOfMember = need.from.filter(cluster.nodes()::containsKey).isPresent();
+        if (need.reason == Reason.REPAIR)
+            return isOfMember && cluster.hasOutage()
+                    ? Optional.of("a third of the members is down")
+                    : Optional.empty();
+        // A group with a silent replica does not give up one that works.
+        if (need.from.filter(cluster::isUp).isEmpty()) return Optional.empty();
+        return staying.stream()
+                .filter(node -> !cluster.isUp(node))
+                .findFirst()
+                .map(node -> "the group's replica on " + node + " is down");
+    }
+
+    private void moveToBest(Need need, List<NodeId> nodes, List<NodeId> staying) {
+        List<NodeId> able = loads.targets(need.group, staying, need.from);
+        Spread now = cluster.spread(nodes);
+        List<NodeId> fitting =
+                able.stream().filter(node -> cluster.spread(staying, node).covers(now)).toList();
+        if (able.isEmpty()) {
+            block(
+                    need,
+                    "no member can take the replica: "
+                            + loads.whyNone(nodes, cluster.bytes(need.group)));
+        } else if (fitting.isEmpty()) {
+            boolean isZone = cluster.spread(staying, able.getFirst()).zones() < now.zones();
+            block(
+                    need,
+                    "each member that can take the replica would leave the group "
+                            + (isZone ? "in fewer zones" : "on fewer hosts"));
+        } else {
+            // A repair takes any target with the best spread. Other moves wait for the best one.
+            Spread best = cluster.spread(staying, fitting.getFirst());
+            boolean isRepair = need.reason == Reason.REPAIR;
+            Optional<NodeId> free =
+                    fitting.stream()
+                            .filter(
+                                    node ->
+                                            cluster.spread(staying, node).equals(best)
+                                                    && !loads.isBusy(node))
+                            .filter(
+                                    node ->
+                                            isRepair
+                                                    || loads.replicas(node)
+                                                            == loads.replicas(fitting.getFirst()))
+                            .findFirst();
+            if (free.isPresent() && (isRepair || need.from.filter(loads::isBusy).isEmpty()))
+                begin(need, free);
+            else block(need, "it waits for other moves to end");
+        }
+    }
+
+    private void block(Need need, String why) {
+        obstacles.add(new MovePlan.Obstacle(need.group, need.reason, why));
+    }
+
+    private void begin(Need need, Optional<NodeId> to) {
+        changes.add(
+                new PlacementChange.BeginMove(
+                        need.group, sets.get(need.group).moves(), need.from, to, need.reason));
+        loads.add(need.group, need.from, to);
+        movable.remove(need.group);
+    }
+
+    private void widenSpreads() {
+        Spread widest = cluster.spread(cluster.nodes().keySet());
+        for (GroupId group : List.copyOf(movable.keySet())) {
+            List<NodeId> nodes = movable.get(group);
+            Spread now = cluster.spread(nodes);
+            if (now.covers(
+                    new Spread(
+                            Math.min(nodes.size(), widest.zones()),
+                            Math.min(nodes.size(), widest.hosts())))) continue;
+            nodes.stream()
+                    .sorted(Comparator.comparingInt(loads::replicas).reversed())
+                    .filter(from -> widensSpread(group, nodes, from))
+                    .findFirst()
+                    .ifPresent(from -> move(group, Reason.SPREAD, from));
+        }
+    }
+
+    private boolean widensSpread(GroupId group, List<NodeId> nodes, NodeId from) {
+        List<NodeId> staying = ClusterState.without(nodes, from);
+        Spread now = cluster.spread(nodes);
+        if (now.equals(cluster.spread(staying).plusOne())) return false;
+        return loads.targets(group, staying, Optional.of(from)).stream()
+                .map(to -> cluster.spread(staying, to))
+                .anyMatch(next -> next.covers(now) && !next.equals(now));
+    }
+
+    private void relieveDisks() {
+        List<GroupId> largestFirst = new ArrayList<>(movable.keySet());
+        largestFirst.sort(Comparator.comparingLong(cluster::bytes).reversed());
+        for (GroupId group : largestFirst) {
+            movable.get(group).stream()
+                    .filter(node -> loads.needsRelief(node, group))
+                    .findFirst()
+                    .ifPresent(from -> move(group, Reason.DISK, from));
+        }
+    }
+
+    private void move(GroupId group, Reason reason, NodeId from) {
+        List<NodeId> nodes = movable.remove(group);
+        moveToBest(
+                new Need(group, reason, Optional.of(from)),
+                nodes,
+                ClusterState.without(nodes, from));
+    }
+
+    /** Fills the nodes with the fewest replicas from those that have at least two more. */
+    private void balance() {
+        List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
+        emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
+        // A source that could give to an emptier node waits for it. Otherwise replicas move twice.
+        Set<NodeId> promised = new TreeSet<>();
+        for (NodeId to : emptiestFirst) {
+            if (loads.whyNot(to, 0).isPresent()) continue;
+            List<Need> offers = offersTo(to, promised);
+            while (!loads.isBusy(to) && takeBest(offers, to)) offers = offersTo(to, promised);
+            offers.forEach(offer -> promised.add(offer.from.orElseThrow()));
+        }
+    }
+
+    /** The replicas whose move to a node would even out the counts. */
+    private List<Need> offersTo(NodeId to, Set<NodeId> promised) {
+        List<Need> offers = new ArrayList<>();
+        int least = loads.replicas(to) + 2;
+        movable.forEach(
+                (group, nodes) -> {
+                    for (NodeId from : nodes) {
+                        if (loads.replicas(from) < least
+                                || promised.contains(from)
+                                || nodes.contains(to)) continue;
+                        if (cluster.spread(ClusterState.without(nodes, from), to)
+                                        .covers(cluster.spread(nodes))
+                                && loads.whyNot(to, cluster.bytes(group)).isEmpty())
+                            offers.add(new Need(group, Reason.BALANCE, Optional.of(from)));
+                    }
+                });
+        return offers;
+    }
+
+    /** Moves the smallest replica of the fullest node. Returns false if there is none now. */
+    private boolean takeBest(List<Need> offers, NodeId to) {
+        ToIntFunction<Need> ofSource = offer -> loads.replicas(offer.from.orElseThrow());
+        int most = offers.stream().mapToInt(ofSource).max().orElse(0);
+        Optional<Need> best =
+                offers.stream()
+                        .filter(
+                                offer ->
+                                        ofSource.applyAsInt(offer) == most
+                                                && !loads.isBusy(offer.from.orElseThrow()))
+                        .min(Comparator.comparingLong(offer -> cluster.bytes(offer.group)));
+        best.ifPresent(offer -> begin(offer, Optional.of(to)));
+        return best.isPresent();
+    }
+}

@@ -1,0 +1,169 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.PlacementRules;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.ReplicaSet;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** What the nodes will hold when all moves have finished, and so which can take another replica. */
+public final class NodeLoads {
+
+    /** How many moves may have one node as their source or target. */
+    static final int MOVES_MAX = 2;
+
+    /** A node takes a replica only if its disk then stays below this. */
+    static final int TARGET_PERCENT_MAX = 70;
+
+    /** A node whose disk is this full gives up replicas. */
+    static final int RELIEF_PERCENT = 85;
+
+    private static final class Load {
+        int replicas;
+        int leaving;
+        int moves;
+        long comingBytes;
+        long leavingBytes;
+        Optional<String> whyNoTarget = Optional.empty();
+    }
+
+    private final ClusterState cluster;
+    private final Map<NodeId, Load> loads = new LinkedHashMap<>();
+
+    /** The stores that every node holds: group 1, the rings, and the groups on all members. */
+    private final int commonStores;
+
+    public NodeLoads(ClusterState cluster) {
+        this.cluster = cluster;
+        SortedMap<GroupId, ReplicaSet> sets = cluster.replicaSets();
+        commonStores = 1 + cluster.directory().locations().size() - sets.size();
+        sets.forEach(
+                (group, set) -> {
+                    for (NodeId replica : set.replicas()) of(replica.node()).replicas++;
+                    set.move()
+                            .ifPresent(
+                                    move ->
+                                            add(
+                                                    group,
+                                                    move.old().map(NodeId::node),
+                                                    move.added().map(NodeId::node)));
+                });
+        for (NodeState node : cluster.nodes().values())
+            of(node.id()).whyNoTarget = whyNoTarget(node);
+    }
+
+    private Optional<String> whyNoTarget(NodeState node) {
+        if (!node.isUp()) return Optional.of(node.id() + " is down");
+        if (node.disk().isFull()) return Optional.of("the disk of " + node.id() + " is full");
+        return PlacementRules.whyNoTarget(node.id(), cluster.directory(), cluster.members());
+    }
+
+    private Load of(NodeId node) {
+        return loads.computeIfAbsent(node, _ -> new Load());
+    }
+
+    /** Counts a move. */
+    void add(GroupId group, Optional<NodeId> from, Optional<NodeId> to) {
+        from.map(this::of)
+                .ifPresent(
+                        load -> {
+                            load.replicas--;
+                            load.leaving++;
+                            load.moves++;
+                            load.leavingBytes += cluster.bytes(group);
+                        });
+        to.map(this::of)
+                .ifPresent(
+                        load -> {
+                            load.replicas++;
+                            load.moves++;
+                            load.comingBytes += cluster.bytes(group);
+                        });
+    }
+
+    int replicas(NodeId node) {
+        return of(node).replicas;
+    }
+
+    boolean isBusy(NodeId node) {
+        return of(node).moves >= MOVES_MAX;
+    }
+
+    /** Whether a node's disk is too full, and moving this group away would help. */
+    boolean needsRelief(NodeId node, GroupId group) {
+        DiskUsage disk = cluster.nodes().get(node).disk();
+        return disk.percentWith(-of(node).leavingBytes) >= RELIEF_PERCENT
+                && !disk.isNegligible(cluster.bytes(group));
+    }
+
+    /** Why a node cannot take a replica of this size; empty if it can. */
+    public Optional<String> whyNot(NodeId node, long bytes) {
+        NodeState state = cluster.nodes().get(node);
+        if (state == null) return Optional.of(node + " is not a member");
+        Load load = of(node);
+        if (load.whyNoTarget.isPresent()) return load.whyNoTarget;
+        if (commonStores + load.replicas + load.leaving >= state.capacity())
+            return Optional.of(node + " can hold no more groups");
+        long coming = load.comingBytes + bytes;
+        if (state.disk().isNegligible(coming)
+                || state.disk().percentWith(coming) < TARGET_PERCENT_MAX) return Optional.empty();
+        return Optional.of(
+                "the disk of " + node + " would be over " + TARGET_PERCENT_MAX + " percent full");
+    }
+
+    /**
+     * The nodes that can take another replica of a group, the best first: the widest spread, and
+     * then the fewest replicas. Among equals, each group begins at another node.
+     *
+     * @param staying the nodes that keep their replicas
+     * @param leaving the node that gives its replica up, if any
+     */
+    List<NodeId> targets(GroupId group, List<NodeId> staying, Optional<NodeId> leaving) {
+        List<NodeId> targets = new ArrayList<>(cluster.nodes().keySet());
+        Collections.rotate(targets, group.value());
+        targets.removeAll(staying);
+        leaving.ifPresent(targets::remove);
+        targets.removeIf(node -> whyNot(node, cluster.bytes(group)).isPresent());
+        Map<NodeId, Spread> spreads = new LinkedHashMap<>();
+        targets.forEach(node -> spreads.put(node, cluster.spread(staying, node)));
+        targets.sort(
+                Comparator.<NodeId, Spread>comparing(spreads::get)
+                        .reversed()
+                        .thenComparingInt(this::replicas));
+        return targets;
+    }
+
+    /** The nodes for the next new group; fewer than its copies if too few can take one. */
+    public List<NodeId> placeNewGroup(int copies) {
+        var group = new GroupId(cluster.directory().last().value() + 1);
+        List<NodeId> nodes = new ArrayList<>();
+        for (int i = 0; i < copies; i++)
+            targets(group, nodes, Optional.empty()).stream().findFirst().ifPresent(nodes::add);
+        return nodes;
+    }
+
+    /** Counts the replicas of a group whose creation is not in the directory yet. */
+    public void reserve(Collection<NodeId> nodes) {
+        for (NodeId node : nodes) of(node).replicas++;
+    }
+
+    /** Why nodes cannot take a replica of this size: the first few reasons. */
+    public String whyNone(Collection<NodeId> holders, long bytes) {
+        List<String> reasons = new ArrayList<>();
+        for (NodeId node : cluster.nodes().keySet()) {
+            if (!holders.contains(node)) whyNot(node, bytes).ifPresent(reasons::add);
+        }
+        if (reasons.isEmpty()) return "every member has one";
+        String first = String.join("; ", reasons.subList(0, Math.min(3, reasons.size())));
+        return reasons.size() > 3 ? first + "; and " + (reasons.size() - 3) + " more" : first;
+    }
+}

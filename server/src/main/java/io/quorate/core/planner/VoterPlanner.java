@@ -1,0 +1,72 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.PlacementRules;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementSettings;
+import io.quorate.core.planner.NodeState.Health;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Chooses the voters of group 1. A draining voter gives its vote to a learner. If the operator has
+ * set a number of voters, so does a dead one, and the planner keeps that number. It never removes a
+ * member, because that is for good.
+ */
+public final class VoterPlanner {
+
+    private VoterPlanner() {}
+
+    /** The next set of voters, which differs by one node or one exchange; empty for no change. */
+    public static Optional<SortedSet<NodeId>> plan(ClusterState cluster) {
+        Members members = cluster.members();
+        PlacementSettings settings = cluster.directory().placement();
+        if (settings.isPaused()
+                || members.isJoint()
+                || members.target().ids().size() < members.ids().size()) return Optional.empty();
+        var voters = new TreeSet<>(members.nextVoters());
+        boolean replacesDead = settings.voters() > 0 && !cluster.hasOutage();
+        Optional<NodeId> leaving =
+                voters.stream()
+                        .filter(
+                                voter ->
+                                        cluster.isDraining(voter)
+                                                || (replacesDead
+                                                        && cluster.health(voter) == Health.DEAD))
+                        .max(Comparator.comparing(cluster::health));
+        if (settings.voters() > 0 && voters.size() > settings.voters()) {
+            voters.remove(leastNeeded(cluster, voters));
+            return Optional.of(voters);
+        }
+        if (voters.size() >= settings.voters()) {
+            if (leaving.isEmpty()) return Optional.empty();
+            voters.remove(leaving.get());
+        }
+        Optional<NodeId> learner = bestLearner(cluster, voters);
+        learner.ifPresent(voters::add);
+        return learner.map(_ -> voters);
+    }
+
+    private static NodeId leastNeeded(ClusterState cluster, SortedSet<NodeId> voters) {
+        return Collections.max(
+                voters.reversed(),
+                Comparator.comparing(cluster::health)
+                        .thenComparing(cluster::isDraining)
+                        .thenComparing(node -> cluster.spread(ClusterState.without(voters, node))));
+    }
+
+    private static Optional<NodeId> bestLearner(ClusterState cluster, SortedSet<NodeId> voters) {
+        return cluster.members().target().learners().keySet().stream()
+                .filter(node -> cluster.isUp(node) && !cluster.nodes().get(node).disk().isFull())
+                .filter(
+                        node ->
+                                PlacementRules.whyNoTarget(
+                                                node, cluster.directory(), cluster.members())
+                                        .isEmpty())
+                .max(Comparator.comparing(node -> cluster.spread(voters, node)));
+    }
+}

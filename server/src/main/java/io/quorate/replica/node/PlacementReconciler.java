@@ -1,0 +1,267 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.ReplicaSetSync.Progress;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.placement.Zones;
+import io.quorate.core.planner.ClusterState;
+import io.quorate.core.planner.DiskUsage;
+import io.quorate.core.planner.LeaderPlanner;
+import io.quorate.core.planner.MovePlanner;
+import io.quorate.core.planner.NodeState;
+import io.quorate.core.planner.NodeState.Health;
+import io.quorate.core.planner.VoterPlanner;
+import io.quorate.replica.placement.NodeReports;
+import io.quorate.replica.placement.PlacementHost;
+import io.quorate.replica.placement.PlacementMessage;
+import io.quorate.replica.placement.PlacementMessage.Leadership;
+import io.quorate.replica.placement.PlacementStatus;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Runs placement on one node. Every node reports on its replicas. The leader of group 1 also ends
+ * the moves that groups have decided, and proposes what the planners ask for. {@code
+ * docs/internals/placement.md} has the protocol.
+ */
+public final class PlacementReconciler {
+
+    /** A move is called off when its target has been silent for this long. A restart is faster. */
+    private static final long STALLED_NANOS = 60_000_000_000L;
+
+    private record SeenMove(long number, long sinceNanos) {}
+
+    private final NodeId self;
+    private final GroupScheduler scheduler;
+    private final GroupReconciler reconciler;
+    private final SortedMap<GroupId, ManagedGroup> groups;
+    private final PlacementHost host;
+    private final NodeReports reports;
+    private final PlacementReporter reporter;
+
+    /** Since when each member is down. A new leader of group 1 starts these times again. */
+    private final Map<NodeId, Long> downSinceNanos = new TreeMap<>();
+
+    /** When this node first saw each group's open move. */
+    private final Map<GroupId, SeenMove> seenMoves = new TreeMap<>();
+
+    private long ledTerm;
+    private long plannedVersion;
+    private long plannedNanos;
+    private long transferredNanos;
+
+    PlacementReconciler(
+            NodeId self,
+            GroupScheduler scheduler,
+            GroupReconciler reconciler,
+            SortedMap<GroupId, ManagedGroup> groups,
+            PlacementHost host) {
+        this.self = self;
+        this.scheduler = scheduler;
+        this.reconciler = reconciler;
+        this.groups = groups;
+        this.host = host;
+        this.reports = new NodeReports(scheduler::nowNanos, this::isReachable, host.reportNanos());
+        this.reporter = new PlacementReporter(self, host, reports);
+    }
+
+    private boolean isReachable(NodeId node) {
+        return scheduler.connected().contains(node) && !scheduler.dead().contains(node);
+    }
+
+    public NodeReports reports() {
+        return reports;
+    }
+
+    void receive(GroupId group, NodeId from, PlacementMessage message) {
+        switch (message) {
+            case PlacementMessage.Report report -> {
+                if (reconciler.first().engine.view().members().find(from).isPresent())
+                    reports.add(from, report);
+            }
+            case PlacementMessage.TransferLeadership(NodeId to) -> transfer(group, to);
+        }
+    }
+
+    private void transfer(GroupId group, NodeId to) {
+        ManagedGroup managed = groups.get(group);
+        if (managed == null || !managed.isIdleLeader()) return;
+        if (managed.mayTransferTo(managed.engine.view().members().idOn(to)))
+            managed.transferLeadership(to);
+    }
+
+    void reconcile(long nowNanos) {
+        Directory directory = reconciler.directory();
+        if (!directory.usesPlacement()) {
+            reports.clear();
+            downSinceNanos.clear();
+            seenMoves.clear();
+            return;
+        }
+        ManagedGroup first = reconciler.first();
+        SortedSet<NodeId> members = first.engine.view().members().ids();
+        reports.expect(members);
+        reporter.report(nowNanos, directory, groups, scheduler);
+        if (first.engine.view().leads() && ledTerm != first.engine.view().round()) {
+            ledTerm = first.engine.view().round();
+            downSinceNanos.clear();
+        }
+        downSinceNanos.keySet().removeIf(node -> !members.contains(node) || reports.isUp(node));
+        for (NodeId node : members) {
+            if (!reports.isUp(node)) downSinceNanos.putIfAbsent(node, nowNanos);
+        }
+        noteMoves(nowNanos, directory);
+        // A leader's state is current only when it has applied an entry of its own term.
+        if (first.isIdleLeader() && first.state.applied().term() == ledTerm) lead(nowNanos, first);
+    }
+
+    private void noteMoves(long nowNanos, Directory directory) {
+        Map<GroupId, SeenMove> before = new TreeMap<>(seenMoves);
+        seenMoves.clear();
+        for (KeyspaceLocation location : directory.locations()) {
+            Optional<ReplicaSet> set = location.placed().filter(its -> its.move().isPresent());
+            if (set.isEmpty()) continue;
+            SeenMove seen = before.get(location.group());
+            boolean isSame = seen != null && seen.number == set.get().moves();
+            seenMoves.put(
+                    location.group(), isSame ? seen : new SeenMove(set.get().moves(), nowNanos));
+        }
+    }
+
+    /** The placement as this node sees it. */
+    public PlacementStatus status() {
+        return PlacementStatus.of(clusterState(), reports, this::moveAgeNanos);
+    }
+
+    /** Like {@link #status}, but empty if the cluster does not use placement, or has not begun. */
+    public PlacementStatus statusIfUsed() {
+        boolean isUsed =
+                groups.containsKey(GroupId.FIRST) && reconciler.directory().usesPlacement();
+        return isUsed ? status() : PlacementStatus.NONE;
+    }
+
+    private long moveAgeNanos(GroupId group) {
+        SeenMove seen = seenMoves.get(group);
+        return seen == null ? 0 : scheduler.nowNanos() - seen.sinceNanos;
+    }
+
+    private void lead(long nowNanos, ManagedGroup first) {
+        Directory directory = first.state.directory();
+        for (KeyspaceLocation location : directory.locations())
+            location.placed().flatMap(set -> conclusion(location, set)).ifPresent(first::propose);
+        // A removed member is no longer draining, so that the cluster can stop using placement.
+        for (NodeId node : directory.placement().draining()) {
+            if (first.state.members().filter(members -> members.isRemoved(node)).isPresent())
+                first.propose(
+                        new Command.ChangePlacement(new PlacementChange.SetDraining(node, false)));
+        }
+        boolean isDue =
+                directory.version() != plannedVersion
+                        || Math.abs(nowNanos - plannedNanos) >= host.reportNanos() / 2;
+        if (first.hasOpenRequest() || !isDue || !directory.zones().equals(reconciler.zones()))
+            return;
+        plannedVersion = directory.version();
+        plannedNanos = nowNanos;
+        ClusterState cluster = clusterState();
+        for (PlacementChange change : MovePlanner.plan(cluster).changes())
+            first.propose(new Command.ChangePlacement(change));
+        long switchover = cluster.members().switchovers() + 1;
+        VoterPlanner.plan(cluster)
+                .ifPresent(
+                        voters ->
+                                first.change(new MembershipChange.Switchover(voters, switchover)));
+        // The reports must show the last transfers before more are planned.
+        if (Math.abs(nowNanos - transferredNanos) < host.reportNanos()) return;
+        transferredNanos = nowNanos;
+        for (LeaderPlanner.Transfer its : LeaderPlanner.plan(cluster)) {
+            if (its.from().equals(self)) transfer(its.group(), its.to());
+            else
+                host.send(
+                        its.group(), its.from(), new PlacementMessage.TransferLeadership(its.to()));
+        }
+    }
+
+    /** The entry that records what a group has decided: its deletion, or the end of its move. */
+    private Optional<Command> conclusion(KeyspaceLocation location, ReplicaSet set) {
+        Optional<Leadership> report =
+                reports.lastLeader(location.group(), set).map(NodeReports.Leader::report);
+        if (report.isPresent() && report.get().contents().isEmpty())
+            return Optional.of(new Command.DeleteKeyspace(location.keyspace().id()));
+        return report.filter(its -> set.move().isPresent() && its.move() == set.moves())
+                .map(Leadership::progress)
+                .filter(Progress::isFinal)
+                .map(
+                        end ->
+                                new PlacementChange.EndMove(
+                                        location.group(), set.moves(), end == Progress.FINISHED))
+                .map(Command.ChangePlacement::new);
+    }
+
+    /** The cluster as this node sees it now. */
+    public ClusterState clusterState() {
+        Directory directory = reconciler.directory();
+        Members members = reconciler.first().engine.view().members();
+        Zones zones = reconciler.zones();
+        SortedMap<NodeId, NodeState> nodes = new TreeMap<>();
+        for (Member member : members.members()) {
+            NodeId id = member.id();
+            DiskUsage disk =
+                    reports.of(id).map(PlacementMessage.Report::disk).orElse(DiskUsage.UNKNOWN);
+            int capacity = Math.min(host.capacity(id), 1 + Directory.LOCATIONS_MAX);
+            nodes.put(
+                    id,
+                    new NodeState(
+                            id, zones.of(id), host.hostOf(member), health(id), disk, capacity));
+        }
+        SortedMap<GroupId, ClusterState.Group> led = new TreeMap<>();
+        for (KeyspaceLocation location : directory.locations()) {
+            GroupId group = location.group();
+            Optional<NodeId> leader =
+                    location.placed()
+                            .flatMap(set -> reports.leader(group, set))
+                            .map(NodeReports.Leader::node);
+            leader.ifPresent(
+                    node ->
+                            led.put(
+                                    group,
+                                    new ClusterState.Group(
+                                            node,
+                                            reports.of(node, group).orElseThrow().storeBytes())));
+        }
+        return new ClusterState(directory, members, nodes, led);
+    }
+
+    private Health health(NodeId node) {
+        if (reports.isUp(node)) return Health.UP;
+        long nowNanos = scheduler.nowNanos();
+        long downNanos = nowNanos - downSinceNanos.getOrDefault(node, nowNanos);
+        if (downNanos >= host.repairAfterNanos()) return Health.DEAD;
+        return downNanos >= STALLED_NANOS ? Health.STALLED : Health.DOWN;
+    }
+
+    /** The connected nodes, without those that report that they have lost contact with group 1. */
+    Set<NodeId> inContactWithFirstGroup() {
+        var nodes = new TreeSet<>(scheduler.connected());
+        nodes.removeIf(
+                node ->
+                        reports.isUp(node)
+                                && reports.of(node)
+                                        .filter(report -> !report.knowsFirstLeader())
+                                        .isPresent());
+        return nodes;
+    }
+}

@@ -1,0 +1,139 @@
+package io.quorate.replica.placement;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.ReplicaSetSync.Progress;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.PlacementSettings;
+import io.quorate.core.placement.ReplicaMove;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.planner.ClusterState;
+import io.quorate.core.planner.MovePlan;
+import io.quorate.core.planner.MovePlanner;
+import io.quorate.core.planner.NodeState;
+import io.quorate.replica.placement.PlacementMessage.ReplicaReport;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/** Where the placed groups are, as one node sees it, for operators. All ids are those of nodes. */
+public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List<Group> groups) {
+
+    /** The status of a cluster that does not use placement. */
+    public static final PlacementStatus NONE =
+            new PlacementStatus(PlacementSettings.NONE, List.of(), List.of());
+
+    /** A member. {@code isVoter} says whether it votes in group 1. */
+    public record Node(NodeState state, boolean isVoter, boolean isDraining) {}
+
+    /**
+     * A placed group.
+     *
+     * @param replicas its nodes, without the one that a move is filling
+     * @param copiesUp how many of those are up
+     * @param obstacle why the group needs a move and has none
+     */
+    public record Group(
+            GroupId id,
+            String keyspace,
+            int copies,
+            SortedSet<NodeId> replicas,
+            int copiesUp,
+            Optional<NodeId> leader,
+            long bytes,
+            Optional<Move> move,
+            Optional<MovePlan.Obstacle> obstacle) {
+
+        public boolean lacksCopies() {
+            return copiesUp < copies;
+        }
+    }
+
+    /**
+     * An open move.
+     *
+     * @param copiedBytes the size of the new replica's store
+     * @param ageNanos for how long this node has known the move
+     */
+    public record Move(
+            Optional<NodeId> from,
+            Optional<NodeId> to,
+            ReplicaMove.Reason reason,
+            boolean isCancelled,
+            Progress progress,
+            long copiedBytes,
+            long ageNanos) {}
+
+    public static PlacementStatus of(
+            ClusterState cluster, NodeReports reports, ToLongFunction<GroupId> moveAgeNanos) {
+        PlacementSettings settings = cluster.directory().placement();
+        List<Node> nodes =
+                cluster.nodes().values().stream()
+                        .map(
+                                node ->
+                                        new Node(
+                                                node,
+                                                cluster.members().hasVote(node.id()),
+                                                settings.draining().contains(node.id())))
+                        .toList();
+        Map<GroupId, MovePlan.Obstacle> obstacles = new TreeMap<>();
+        MovePlanner.plan(cluster).obstacles().forEach(its -> obstacles.put(its.group(), its));
+        List<Group> groups = new ArrayList<>();
+        for (KeyspaceLocation location : cluster.directory().locations()) {
+            if (location.placed().isEmpty()) continue;
+            GroupId id = location.group();
+            ReplicaSet set = location.placed().get();
+            SortedSet<NodeId> replicas = NodeId.nodesOf(set.replicas());
+            Optional<NodeId> last = reports.lastLeader(id, set).map(NodeReports.Leader::node);
+            groups.add(
+                    new Group(
+                            id,
+                            location.keyspace().name(),
+                            set.copies(),
+                            replicas,
+                            (int) replicas.stream().filter(cluster::isUp).count(),
+                            Optional.ofNullable(cluster.groups().get(id))
+                                    .map(ClusterState.Group::leader),
+                            storeBytes(reports, last, id),
+                            set.move()
+                                    .map(_ -> move(id, set, reports, moveAgeNanos.applyAsLong(id))),
+                            Optional.ofNullable(obstacles.get(id))));
+        }
+        return new PlacementStatus(settings, nodes, groups);
+    }
+
+    private static Move move(GroupId group, ReplicaSet set, NodeReports reports, long ageNanos) {
+        ReplicaMove move = set.move().orElseThrow();
+        Optional<NodeId> to = move.added().map(NodeId::node);
+        Progress progress =
+                reports.lastLeader(group, set)
+                        .map(NodeReports.Leader::report)
+                        .filter(its -> its.move() == set.moves())
+                        .map(PlacementMessage.Leadership::progress)
+                        .orElse(Progress.WAITING);
+        return new Move(
+                move.old().map(NodeId::node),
+                to,
+                move.reason(),
+                move.isCancelled(),
+                progress,
+                storeBytes(reports, to, group),
+                ageNanos);
+    }
+
+    private static long storeBytes(NodeReports reports, Optional<NodeId> node, GroupId group) {
+        return node.flatMap(its -> reports.of(its, group))
+                .map(ReplicaReport::storeBytes)
+                .orElse(0L);
+    }
+
+    public long count(Predicate<Group> condition) {
+        return groups.stream().filter(condition).count();
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorate.core.planner;
+
+import static io.quorate.core.planner.PlannedCluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.ReplicaMove.Reason;
+import io.quorate.core.planner.NodeState.Health;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+final class MovePlannerTest {
+
+    private static final GroupId SECOND = new GroupId(2);
+
+    private static List<String> obstacles(PlannedCluster cluster) {
+        return cluster.plan().obstacles().stream().map(MovePlan.Obstacle::why).distinct().toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aJoiningNodeGetsItsShareOfAThousandGroupsWithFewMoves(int zones) {
+        int nodes = Members.MEMBERS_MAX;
+        var cluster = new PlannedCluster(3).grow(nodes - 1, zones).create(1_000);
+        cluster.rest();
+
+        int moves = cluster.grow(1, zones).rest();
+
+        int share = 3_000 / nodes;
+        assertTrue(moves <= 1.2 * share, moves + " moves");
+        var counts =
+                IntStream.rangeClosed(1, nodes).mapToLong(cluster::replicasOn).summaryStatistics();
+        assertTrue(counts.getMax() - counts.getMin() <= 1, counts::toString);
+        cluster.assertSpread(Math.min(3, zones), 3);
+    }
+
+    @Test
+    void doublingTheNodesMovesHalfOfTheReplicasOnce() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(12);
+        assertEquals(18, cluster.grow(3, 1).rest());
+    }
+
+    @Test
+    void aNodeIsInNoMoreThanTwoMovesAtOnce() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(12).grow(1, 1);
+        cluster.plan().changes().forEach(cluster::apply);
+        assertEquals(NodeLoads.MOVES_MAX, cluster.replicasOn(4));
+        assertEquals(List.of(), cluster.plan().changes());
+    }
+
+    @Test
+    void copiesGoToDifferentHostsOnceThereAreSome() {
+        var cluster = new PlannedCluster(3);
+        for (int i = 0; i < 4; i++) cluster.add("", "big");
+        cluster.create(8).add("", "second");
+        cluster.add("", "third");
+        cluster.rest();
+        cluster.assertSpread(1, 3);
+    }
+
+    @Test
+    void aRestartingNodeKeepsItsReplicasAndADeadOneLosesThem() {
+        var cluster = new PlannedCluster(3).grow(6, 3).create(8);
+        cluster.set(2, Health.DOWN);
+        assertEquals(0, cluster.rest());
+        cluster.set(2, Health.DEAD);
+        cluster.rest();
+        assertEquals(0, cluster.replicasOn(2));
+        cluster.assertSpread(3, 3);
+    }
+
+    @Test
+    void nothingIsRepairedWhileAThirdOfTheMembersIsDown() {
+        var cluster = new PlannedCluster(3).grow(6, 1).create(8);
+        cluster.set(1, Health.DEAD);
+        cluster.set(4, Health.DEAD);
+        assertEquals(0, cluster.rest());
+        assertEquals(List.of("a third of the members is down"), obstacles(cluster));
+    }
+
+    @Test
+    void aDrainWithoutATargetWaitsAndSaysWhy() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(2);
+        cluster.apply(new PlacementChange.SetDraining(node(1), true));
+        assertEquals(0, cluster.rest());
+        assertEquals(
+                List.of("no member can take the replica: every member has one"),
+                obstacles(cluster));
+        cluster.grow(1, 1).rest();
+        assertEquals(0, cluster.replicasOn(1));
+    }
+
+    @Test
+    void aDrainDoesNotNarrowAGroupToFewerZones() {
+        var cluster = new PlannedCluster(3).grow(5, 3).create(4);
+        cluster.apply(new PlacementChange.SetDraining(node(3), true));
+        cluster.rest();
+        cluster.assertSpread(3, 3);
+        assertTrue(obstacles(cluster).getFirst().endsWith("in fewer zones"));
+    }
+
+    @Test
+    void aFullerDiskGivesUpReplicasAndAFullOneGetsNone() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(1).grow(2, 1);
+        cluster.setGroupBytes(10);
+        cluster.set(1, Health.UP, new DiskUsage(90, 10));
+        cluster.set(4, Health.UP, new DiskUsage(65, 35));
+        assertEquals(
+                List.of(
+                        new PlacementChange.BeginMove(
+                                SECOND,
+                                0,
+                                Optional.of(node(1)),
+                                Optional.of(node(5)),
+                                Reason.DISK)),
+                cluster.plan().changes());
+    }
+
+    @Test
+    void aMoveToASilentNodeIsCancelled() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(1).grow(1, 1);
+        cluster.apply(
+                new PlacementChange.BeginMove(
+                        SECOND, 0, Optional.of(node(1)), Optional.of(node(4)), Reason.OPERATOR));
+        cluster.set(4, Health.DOWN);
+        assertEquals(List.of(), cluster.plan().changes());
+        cluster.set(4, Health.STALLED);
+        assertEquals(List.of(new PlacementChange.CancelMove(SECOND, 1)), cluster.plan().changes());
+    }
+
+    @Test
+    void aPausedPlannerMovesNothing() {
+        var cluster = new PlannedCluster(3).grow(4, 1).create(8).grow(2, 1);
+        cluster.apply(new PlacementChange.SetPaused(true));
+        cluster.set(1, Health.DEAD);
+        assertEquals(0, cluster.rest());
+        assertEquals(List.of("placement is paused"), obstacles(cluster));
+        assertEquals(List.of(), LeaderPlanner.plan(cluster.state()));
+    }
+
+    @Test
+    void leadershipsGoToNodesThatHaveFewer() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(3);
+        assertEquals(
+                List.of(node(2), node(3)),
+                LeaderPlanner.plan(cluster.state()).stream()
+                        .map(LeaderPlanner.Transfer::to)
+                        .toList());
+    }
+
+    @Test
+    void aLearnerGetsADeadVotersVoteOnlyIfTheOperatorHasAskedForVoters() {
+        var cluster = new PlannedCluster(3).grow(4, 1).create(1);
+        cluster.set(1, Health.DEAD);
+        assertEquals(Optional.empty(), VoterPlanner.plan(cluster.state()));
+        cluster.apply(new PlacementChange.SetVoters(3));
+        assertEquals(
+                List.of(node(2), node(3), node(4)),
+                List.copyOf(VoterPlanner.plan(cluster.state()).orElseThrow()));
+    }
+}

@@ -1,0 +1,167 @@
+package io.quorate.core.planner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Route;
+import io.quorate.core.command.Usage;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.PlacementRules;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.planner.NodeState.Health;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** A directory with its nodes, on which the planners' changes are applied by the real rules. */
+final class PlannedCluster {
+
+    private static final int ROUNDS_MAX = 2_000;
+
+    private final SortedMap<NodeId, NodeState> nodes = new TreeMap<>();
+    private final int voters;
+    private Directory directory = Directory.EMPTY;
+    private long groupBytes = 1 << 20;
+
+    /** The first {@code voters} nodes vote in group 1. */
+    PlannedCluster(int voters) {
+        this.voters = voters;
+    }
+
+    static NodeId node(int number) {
+        return new NodeId((number < 10 ? "n0" : "n") + number);
+    }
+
+    /** Adds nodes, which take turns in so many zones, each on a host of its own. */
+    PlannedCluster grow(int more, int zones) {
+        for (int i = 0; i < more; i++) add("z" + nodes.size() % zones, "h" + nodes.size());
+        return this;
+    }
+
+    void add(String zone, String host) {
+        NodeId id = node(nodes.size() + 1);
+        nodes.put(
+                id, new NodeState(id, zone, host, Health.UP, DiskUsage.UNKNOWN, Integer.MAX_VALUE));
+    }
+
+    void set(int number, Health health) {
+        set(number, health, DiskUsage.UNKNOWN);
+    }
+
+    void set(int number, Health health, DiskUsage disk) {
+        nodes.compute(
+                node(number),
+                (id, its) ->
+                        new NodeState(id, its.zone(), its.host(), health, disk, its.capacity()));
+    }
+
+    void setGroupBytes(long bytes) {
+        groupBytes = bytes;
+    }
+
+    /** Creates groups of three copies where the planner wants them. */
+    PlannedCluster create(int groups) {
+        for (int i = 0; i < groups; i++) {
+            int id = directory.last().value() + 1;
+            var keyspace =
+                    new Keyspace(
+                            id,
+                            "k" + id,
+                            1,
+                            Keyspace.Replication.CONSENSUS,
+                            KeyspaceLimits.NONE,
+                            new Usage(0, 0),
+                            Keyspace.Stage.LIVE);
+            List<NodeId> chosen = new NodeLoads(state()).placeNewGroup(3);
+            directory =
+                    directory.with(keyspace, Route.InGroup.placedOn(EngineKind.RAFT, 3, chosen));
+        }
+        return this;
+    }
+
+    /** Each group is led by its first replica that is up. */
+    ClusterState state() {
+        List<Member> members = new ArrayList<>();
+        for (NodeId id : nodes.keySet()) {
+            var suffrage =
+                    members.size() < voters ? Member.Suffrage.VOTER : Member.Suffrage.LEARNER;
+            members.add(new Member(id, "", OptionalLong.of(1), suffrage, suffrage));
+        }
+        SortedMap<GroupId, ClusterState.Group> led = new TreeMap<>();
+        var state =
+                new ClusterState(
+                        directory,
+                        new Members(Members.Phase.SETTLED, members, List.of()),
+                        nodes,
+                        led);
+        state.replicaSets()
+                .forEach(
+                        (group, set) ->
+                                NodeId.nodesOf(set.replicas()).stream()
+                                        .filter(state::isUp)
+                                        .findFirst()
+                                        .ifPresent(
+                                                leader ->
+                                                        led.put(
+                                                                group,
+                                                                new ClusterState.Group(
+                                                                        leader, groupBytes))));
+        return state;
+    }
+
+    void apply(PlacementChange change) {
+        directory = PlacementRules.apply(change, directory, state().members());
+    }
+
+    MovePlan plan() {
+        return MovePlanner.plan(state());
+    }
+
+    /** Carries out plans until one is empty. Returns how many replicas were moved. */
+    int rest() {
+        int moves = 0;
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            ClusterState state = state();
+            List<PlacementChange> changes = MovePlanner.plan(state).changes();
+            if (changes.isEmpty()) return moves;
+            for (PlacementChange change : changes) {
+                var begin = (PlacementChange.BeginMove) change;
+                Members members = state.members();
+                assertEquals(Optional.empty(), PlacementRules.whyNot(begin, directory, members));
+                var end = new PlacementChange.EndMove(begin.group(), begin.after() + 1, true);
+                directory =
+                        PlacementRules.apply(
+                                end, PlacementRules.apply(begin, directory, members), members);
+                moves++;
+            }
+        }
+        throw new AssertionError("the planner does not come to rest");
+    }
+
+    List<SortedSet<NodeId>> holders() {
+        return state().replicaSets().values().stream().map(ReplicaSet::nodes).toList();
+    }
+
+    long replicasOn(int number) {
+        return holders().stream().filter(its -> its.contains(node(number))).count();
+    }
+
+    void assertSpread(int zones, int hosts) {
+        ClusterState state = state();
+        for (var its : holders())
+            assertTrue(state.spread(its).covers(new Spread(zones, hosts)), its::toString);
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorate.simulation.check;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.ReplicaMove;
+import io.quorate.core.placement.ReplicaMove.Reason;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.simulation.PlacementPlan;
+import io.quorate.simulation.world.SimulatedGroups;
+import io.quorate.simulation.world.Situation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Checks each change of placement when group 1's log applies it: a move ends as its group's log has
+ * ended it, and no planned move leaves a group with fewer replicas, zones or hosts.
+ */
+public record PlacementCheck(SimulatedGroups groups) {
+
+    public void changed(PlacementChange change, Directory before, Directory after) {
+        if (after.version() == before.version()) {
+            if (change instanceof PlacementChange.BeginMove begin
+                    && before.replicasOf(begin.group())
+                            .filter(set -> set.move().isEmpty() && set.moves() > begin.after())
+                            .isPresent()) hit(Situation.LATE_PLACEMENT_CHANGE_IGNORED);
+            return;
+        }
+        switch (change) {
+            case PlacementChange.BeginMove begin ->
+                    begun(begin, before.replicasOf(begin.group()).orElseThrow());
+            case PlacementChange.EndMove end ->
+                    ended(end, before.replicasOf(end.group()).orElseThrow());
+            case PlacementChange.SetCopies set when before.replicasOf(set.group()).isEmpty() ->
+                    hit(Situation.GROUP_BECAME_PLACED);
+            default -> {}
+        }
+    }
+
+    private void begun(PlacementChange.BeginMove begin, ReplicaSet set) {
+        InvariantViolation.require(
+                set.move().isEmpty() && set.moves() == begin.after(),
+                "%s is late, and begins in %s",
+                begin,
+                set);
+        if (begin.to().isEmpty()) {
+            InvariantViolation.require(
+                    set.replicas().size() > set.copies(), "%s leaves too few of %s", begin, set);
+            return;
+        }
+        if (begin.reason() == Reason.OPERATOR) return;
+        SortedSet<NodeId> before = set.nodes();
+        // A node that is being removed is lost to the group in any case.
+        before.retainAll(groups.directory().members().target().ids());
+        var after = new TreeSet<>(set.nodes());
+        begin.from().ifPresent(after::remove);
+        after.add(begin.to().get());
+        PlacementPlan plan = groups.placement().orElseThrow();
+        for (Function<NodeId, String> domain :
+                List.<Function<NodeId, String>>of(plan::zoneOf, plan::hostOf)) {
+            InvariantViolation.require(
+                    after.stream().map(domain).distinct().count()
+                            >= before.stream().map(domain).distinct().count(),
+                    "%s narrows the spread of %s",
+                    begin,
+                    set);
+        }
+    }
+
+    private void ended(PlacementChange.EndMove end, ReplicaSet set) {
+        ReplicaMove move = set.move().orElseThrow();
+        Members members = groups.of(end.group()).memberships().committedMembers();
+        Optional<NodeId> gone = end.isFinished() ? move.old() : move.added();
+        Optional<NodeId> kept = end.isFinished() ? move.added() : move.old();
+        InvariantViolation.require(
+                end.move() == set.moves()
+                        && gone.stream().allMatch(members::isRemoved)
+                        && kept.stream().allMatch(members.target().ids()::contains)
+                        && (end.isFinished() || move.isCancelled()),
+                "%s ends %s, and the group has %s",
+                end,
+                set,
+                members);
+        if (!end.isFinished()) hit(Situation.MOVE_UNDONE);
+        else if (move.isCancelled()) hit(Situation.CANCELLED_MOVE_FINISHED);
+        else
+            hit(
+                    switch (move.reason()) {
+                        case REPAIR -> Situation.REPLICA_REPAIRED;
+                        case COPIES -> Situation.COPIES_CHANGED;
+                        case DRAIN -> Situation.REPLICA_DRAINED;
+                        case SPREAD -> Situation.REPLICA_SPREAD;
+                        case BALANCE -> Situation.REPLICA_BALANCED;
+                        case DISK, OPERATOR -> Situation.MOVE_FINISHED;
+                    });
+    }
+
+    private void hit(Situation situation) {
+        groups.first().world().hit(situation);
+    }
+}
