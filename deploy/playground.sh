@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Three kvd nodes on this machine's loopback, to try Quorate out. See --help.
+# A few kvd nodes on this machine's loopback, to try Quorate out. See --help.
 set -eu
 
 usage() {
     cat <<'TEXT'
-Usage: playground.sh [--fresh] [--detach] [--relay | --tls] [--port P]
+Usage: playground.sh [--fresh] [--detach] [--relay | --tls] [--nodes N] [--port P]
        playground.sh --status | --stop  [--port P]
        playground.sh --end N | --kill N | --start N | --pause N | --resume N  [--port P]
        playground.sh --isolate N | --cut N M | --heal  [--port P]
@@ -16,7 +16,7 @@ running nodes alone, so you can also use it to restart a node that you killed.
   --detach   leave the nodes running in the background
   --status   show which nodes run, and which of them leads
   --stop     end the nodes
-  --end N    end node N, 1 to 3; --start N starts it again
+  --end N    end node N, such as 2; --start N starts it again
   --kill N   end node N at once, with SIGKILL
   --pause N  freeze node N; --resume N continues it
   --relay    connect the nodes through a proxy, which is slower but can partition them:
@@ -24,9 +24,10 @@ running nodes alone, so you can also use it to restart a node that you killed.
              --heal cuts none. Each of them heals the other links. Clients reach all nodes.
   --tls      use mutual TLS, with certificates that it makes for the nodes and for you,
              and turn users on; you are the user 'root'
+  --nodes N  start N nodes, 3 to 7, to try groups that live on only some of them
   --fresh    begin with empty data
-  --port P   use the ports P+1 to P+3 for clients, P+101 to P+103 for members, and P+201 to
-             P+203 for HTTP (default 7100)
+  --port P   use the ports from P+1 for clients, from P+101 for members, and from P+201 for
+             HTTP (default 7100)
   --help     this text
 TEXT
 }
@@ -48,7 +49,7 @@ else # in the source tree's deploy/
     root=$here/target/playground
 fi
 
-action=run fresh=no relay=no tls=no base=7100 node='' other=''
+action=run fresh=no relay=no tls=no base=7100 node='' other='' asked=''
 while (($#)); do
     case $1 in
         --detach) action=detach ;;
@@ -66,7 +67,12 @@ while (($#)); do
             ;;
         --end | --kill | --start | --pause | --resume | --isolate)
             action=${1#--} node=${2-}
-            [[ $node =~ ^[123]$ ]] || fail "$1 takes a node: 1, 2 or 3"
+            [[ $node =~ ^[1-7]$ ]] || fail "$1 takes a node, such as 1, 2 or 3"
+            shift
+            ;;
+        --nodes)
+            [[ ${2-} =~ ^[3-7]$ ]] || fail "--nodes takes a number from 3 to 7"
+            asked=$2
             shift
             ;;
         --port)
@@ -94,15 +100,29 @@ if [[ $base != 7100 ]]; then
     again="$0 --port $base"
 fi
 
-nodes=(1 2 3)
+# The data has as many nodes as it was begun with.
+stored=3
+while [[ -d $root/n$((stored + 1)) ]]; do stored=$((stored + 1)); done
+count=$stored
+if [[ $action == run || $action == detach ]]; then
+    if [[ $fresh == yes ]]; then count=${asked:-3}; else count=${asked:-$stored}; fi
+fi
+[[ $fresh == yes || ! -d $root/n1 || $count == "$stored" ]] ||
+    fail "this data has $stored nodes; begin again with --fresh"
+[[ $relay == no || $count == 3 ]] || fail "--relay connects only three nodes"
+((${node:-1} <= count)) || fail "there is no node $node; the nodes are 1 to $count"
+mapfile -t nodes < <(seq "$count")
 # The relay is started, found and ended like a node with this number. Its directory names the cut links.
 readonly RELAY=0
 client_port() { echo $((base + $1)); }
 peer_port() { echo $((base + 100 + $1)); }
 http_port() { echo $((base + 200 + $1)); }
 
-endpoints=127.0.0.1:$(client_port 1),127.0.0.1:$(client_port 2),127.0.0.1:$(client_port 3)
-members=n1=127.0.0.1:$(peer_port 1),n2=127.0.0.1:$(peer_port 2),n3=127.0.0.1:$(peer_port 3)
+endpoints='' members=''
+for i in "${nodes[@]}"; do
+    endpoints+=${endpoints:+,}127.0.0.1:$(client_port "$i")
+    members+=${members:+,}n$i=127.0.0.1:$(peer_port "$i")
+done
 
 # Prints the pid of a node's process; fails if it does not run. A pid counts only while it belongs
 # to a process that was given this node's data directory.
@@ -206,10 +226,11 @@ uses_tls() { [[ -e $root/uses-tls ]]; }
 choose_tls() {
     rm -f -- "$root/uses-tls"
     [[ $tls == yes ]] || return 0
-    if ! [[ -e $root/certs/root/tls.crt ]]; then
+    if ! [[ -e $root/certs/root/tls.crt && -e $root/certs/n$count/tls.crt ]]; then
+        local names=("${nodes[@]/#/n}")
         rm -rf -- "$root/certs"
         "$home/bin/kvctl" cert dev "$root/certs" --days 3650 \
-            --cluster-name "${KVD_CLUSTER_NAME:-quorate}" n{1,2,3}=127.0.0.1,localhost >/dev/null ||
+            --cluster-name "${KVD_CLUSTER_NAME:-quorate}" "${names[@]/%/=127.0.0.1,localhost}" >/dev/null ||
             fail "the certificates could not be made"
     fi
     touch -- "$root/uses-tls"
@@ -344,7 +365,8 @@ announce() {
     fi
     if uses_tls; then options+=" --tls-dir $(printf %q "$root/certs/root")"; fi
     echo
-    echo "Three nodes are running; data and logs are in $root"
+    local words=([3]=Three Four Five Six Seven)
+    echo "${words[count]} nodes are running; data and logs are in $root"
     status || true
     cat <<TEXT
 
@@ -355,6 +377,13 @@ Paste these:
   kvctl range --prefix greet
   kvctl status
   kvctl bench put --clients 64 --value-size 256 --keys 10000 --seconds 5
+
+TEXT
+    ((count == 3)) || cat <<TEXT
+And these, to see groups that live on three of the nodes, and move:
+  for name in a b c d; do kvctl keyspace create \$name --group new --copies 3; done
+  kvctl placement
+  kvctl member drain n1 --wait
 
 TEXT
     uses_tls || return 0
@@ -415,17 +444,17 @@ mkdir -p -- "$(dirname -- "$root")"
 [[ -O $root ]] || fail "$root belongs to another user"
 begin_alone
 up=0
-for i in "${nodes[@]}"; do
+for i in $(seq "$stored"); do
     if running "$i" >/dev/null; then up=$((up + 1)); fi
 done
-((up < 3)) || fail "already running; see --status, end it with --stop"
+((up < stored)) || fail "already running; see --status, end it with --stop"
 [[ $fresh == no || $up == 0 ]] || fail "--fresh while nodes are running; end them first with --stop"
 [[ $relay == no || $up == 0 ]] || fail "--relay while nodes are running; end them first with --stop"
 [[ $tls == no || $up == 0 ]] || uses_tls || fail "--tls while nodes are running; end them first with --stop"
 ((up > 0)) || stop_nodes "$RELAY"
 
 build_if_needed
-if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[123] "$root"/n[123].log "$root/root.password"; fi
+if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[1-7] "$root"/n[1-7].log "$root/root.password"; fi
 [[ $tls == yes || $up != 0 || ! -e $root/root.password ]] ||
     fail "users are on in this data; give --tls, or begin again with --fresh"
 ((up > 0)) || choose_tls
