@@ -107,9 +107,18 @@ final class PlacementConvergence {
         ReplicaSet set = location.placed().get();
         Members own = groups.of(location.group()).memberships().committedMembers();
         return set.move().isPresent()
+                || isLedByNonMember(location.group())
                 || own.isChanging()
                 || !own.ids().equals(set.replicas())
                 || !own.voters().equals(set.replicas());
+    }
+
+    /** A node that has missed its removal hands over only after some seconds without group 1. */
+    private boolean isLedByNonMember(GroupId group) {
+        return cluster.hosts().stream()
+                .filter(host -> members.find(host.id()).isEmpty())
+                .flatMap(host -> host.replica(group).stream())
+                .anyMatch(replica -> replica.engine().view().leads());
     }
 
     /** A group that lacks a copy, or has one on a draining node, must have a stated obstacle. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
@@ -115,11 +116,17 @@ public final class MovePlanner {
         return draining.map(node -> new Need(group, Reason.DRAIN, Optional.of(node)));
     }
 
-    /** The node whose replica a group misses least. */
+    /**
+     * The node whose replica a group misses least. A group that was on all members loses its
+     * learners first. They may not have their votes yet, so it would be left with too few voters.
+     */
     private NodeId leastNeeded(List<NodeId> nodes) {
+        SortedSet<NodeId> voters = cluster.members().voters();
+        boolean hasAllVoters = nodes.containsAll(voters);
         return Collections.max(
                 nodes,
                 Comparator.comparing(cluster::health)
+                        .thenComparing(node -> hasAllVoters && !voters.contains(node))
                         .thenComparing(cluster::isDraining)
                         .thenComparing(node -> cluster.spread(ClusterState.without(nodes, node)))
                         .thenComparingInt(loads::replicas));

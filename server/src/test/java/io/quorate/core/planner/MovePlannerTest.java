@@ -139,6 +139,14 @@ final class MovePlannerTest {
     }
 
     @Test
+    void aGroupThatWasOnAllMembersKeepsItsVotersWhileItShrinks() {
+        var cluster = new PlannedCluster(3).grow(6, 1);
+        cluster.createOnAll(3);
+        assertEquals(3, cluster.rest());
+        assertEquals(List.of(node(1), node(2), node(3)), List.copyOf(cluster.holders().getFirst()));
+    }
+
+    @Test
     void aPausedPlannerMovesNothing() {
         var cluster = new PlannedCluster(3).grow(4, 1).create(8).grow(2, 1);
         cluster.apply(new PlacementChange.SetPaused(true));

@@ -75,21 +75,31 @@ final class PlannedCluster {
     /** Creates groups of three copies where the planner wants them. */
     PlannedCluster create(int groups) {
         for (int i = 0; i < groups; i++) {
-            int id = directory.last().value() + 1;
-            var keyspace =
-                    new Keyspace(
-                            id,
-                            "k" + id,
-                            1,
-                            Keyspace.Replication.CONSENSUS,
-                            KeyspaceLimits.NONE,
-                            new Usage(0, 0),
-                            Keyspace.Stage.LIVE);
-            List<NodeId> chosen = new NodeLoads(state()).placeNewGroup(3);
-            directory =
-                    directory.with(keyspace, Route.InGroup.placedOn(EngineKind.RAFT, 3, chosen));
+            add(
+                    Route.InGroup.placedOn(
+                            EngineKind.RAFT, 3, new NodeLoads(state()).placeNewGroup(3)));
         }
         return this;
+    }
+
+    /** Creates a group on all members, and then sets its copies. */
+    void createOnAll(int copies) {
+        add(new Route.InGroup(EngineKind.RAFT, Members.NONE));
+        apply(new PlacementChange.SetCopies(directory.last(), copies, state().members().ids()));
+    }
+
+    private void add(Route route) {
+        int id = directory.last().value() + 1;
+        var keyspace =
+                new Keyspace(
+                        id,
+                        "k" + id,
+                        1,
+                        Keyspace.Replication.CONSENSUS,
+                        KeyspaceLimits.NONE,
+                        new Usage(0, 0),
+                        Keyspace.Stage.LIVE);
+        directory = directory.with(keyspace, route);
     }
 
     /** Each group is led by its first replica that is up. */
