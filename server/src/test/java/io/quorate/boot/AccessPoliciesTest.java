@@ -84,7 +84,7 @@ final class AccessPoliciesTest {
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
             Transactions OBSERVE, Transactions/Pause BACKUP,
-            Placement OPERATE, Placement/Status OBSERVE,
+            Placement OPERATE, Placement/Status SIGNED_IN,
             Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
             Elections LOCK, Elections/Leader READ, Elections/Observe READ,
             Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE,

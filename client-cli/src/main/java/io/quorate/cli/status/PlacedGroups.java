@@ -1,5 +1,6 @@
 package io.quorate.cli.status;
 
+import io.quorate.cli.output.ErrorMessages;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Placement;
@@ -13,12 +14,12 @@ public final class PlacedGroups {
 
     private PlacedGroups() {}
 
-    /** All placed groups. A cluster of an older release has none. */
+    /** The placed groups that the user may see. A cluster of an older release has none. */
     public static List<Placement.Group> of(KvClient client) {
         try {
             return client.placement().status().groups();
         } catch (KvException why) {
-            if (why.reason() == Reason.UNSUPPORTED) return List.of();
+            if (why.reason() == Reason.UNSUPPORTED || ErrorMessages.isDenial(why)) return List.of();
             throw why;
         }
     }
