@@ -72,6 +72,7 @@ final class UnusedOptionsTest {
         example("placement pause", "");
         example("placement resume", "");
         example("placement voters", "3");
+        example("placement recover", "n2");
         example("member drain", "n2", "--cancel n2");
         example("group move", "2 n1 n2", "--cancel 2");
         example("group set-copies", "2 3");

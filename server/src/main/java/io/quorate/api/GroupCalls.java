@@ -12,12 +12,11 @@ import java.util.function.BooleanSupplier;
  *
  * @param services the node refuses any method that is not among them
  * @param forwarder forwards calls to the group's leader; empty for a ring, which has no leader
- * @param hasVote whether the replica here counts toward a quorum. A placed group is served only by
- *     such a replica: any other is still empty, or gets no more entries
+ * @param serves whether the replica here takes calls, if its group is placed
  * @param onStop runs when the group or node stops. Ends each stream after its pending responses
  */
 public record GroupCalls(
         List<ServerServiceDefinition> services,
         Optional<LeaderForwarder> forwarder,
-        BooleanSupplier hasVote,
+        BooleanSupplier serves,
         Runnable onStop) {}

@@ -164,6 +164,7 @@ public final class MethodSpecs {
                     read(StandbyGrpc.getStatusMethod()),
                     leader(StandbyGrpc.getSwitchoverMethod()),
                     anyMember(StandbyGrpc.getPromoteMethod()),
+                    anyMember(StandbyGrpc.getRecoverMethod()),
                     read(MaintenanceGrpc.getTakeSnapshotMethod()).with(Trait.OF_MEMBER),
                     read(MaintenanceGrpc.getReadSnapshotMethod()).with(Trait.OF_MEMBER),
                     anyMember(MaintenanceGrpc.getReleaseSnapshotMethod()).with(Trait.OF_MEMBER),

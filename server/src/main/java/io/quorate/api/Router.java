@@ -215,13 +215,14 @@ public final class Router {
             Metadata headers,
             GrpcErrors ofGroup) {
         if (spec.is(MethodSpec.Trait.OF_MEMBER)) throw ofGroup.noReplica(placed.nodes());
-        // A watch does not follow redirects. Without a leader, a replica may still serve a read.
+        // A watch does not follow redirects.
         boolean isStream = spec.method().getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
+        boolean isRead = isStream || spec.is(MethodSpec.Trait.READ_ONLY);
+        boolean isForAnyReplica = isRead && !spec.is(MethodSpec.Trait.AT_LEADER);
         if (RedirectHeader.isIn(headers)
                 && !isStream
-                && replicas.knowsLeader(ofGroup.group(), placed))
+                && replicas.redirects(ofGroup.group(), placed, isForAnyReplica))
             throw replicas.redirect(placed, ofGroup);
-        boolean isRead = isStream || spec.is(MethodSpec.Trait.READ_ONLY);
         return replicas.forward(call, isRead, placed, ofGroup);
     }
 
@@ -239,7 +240,7 @@ public final class Router {
         if (id.isFirst()) return Optional.empty();
         Group group = groups.get(id);
         if (group != null
-                && (group.calls().hasVote().getAsBoolean() || spec.is(MethodSpec.Trait.OF_MEMBER)))
+                && (group.calls().serves().getAsBoolean() || spec.is(MethodSpec.Trait.OF_MEMBER)))
             return Optional.empty();
         return MethodSpecs.isOfGrpc(spec.method())
                 ? Optional.empty()

@@ -139,7 +139,10 @@ final class HostedGroup extends HostedReplica {
     void register() {
         node.loop().scheduler().register(id, log, replica);
         node.reconciler().register(id, engine, served.state());
-        node.network().standby().driver().register(id, engine.view(), served.state(), replica);
+        node.network()
+                .standby()
+                .driver()
+                .register(id, served.self(), engine.view(), served.state(), replica);
         node.network().gate().register(served.watches());
         node.servers().serve(served);
     }

@@ -6,6 +6,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.planner.NodeState;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.node.GroupReconciler;
@@ -157,8 +158,22 @@ final class NodeHealth {
         long lacking = placement.count(PlacementStatus.Group::lacksCopies);
         long leaderless = placement.count(group -> group.leader().isEmpty() && group.lacksCopies());
         if (lacking > 0)
-            problems.add("counts too few copies in " + groups(lacking) + ": see 'kvctl placement'");
+            problems.add(
+                    "counts too few copies in "
+                            + groups(lacking)
+                            + withoutDown(placement)
+                            + ": see 'kvctl placement'");
         if (leaderless > 0) problems.add("knows no leader of " + groups(leaderless));
+    }
+
+    private static String withoutDown(PlacementStatus placement) {
+        List<NodeId> down =
+                placement.nodes().stream()
+                        .map(PlacementStatus.Node::state)
+                        .filter(node -> !node.isUp())
+                        .map(NodeState::id)
+                        .toList();
+        return down.isEmpty() ? "" : ", without " + NodeId.join(down);
     }
 
     private static String groups(long count) {

@@ -10,6 +10,8 @@ import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.placement.PlacementHost;
 import io.quorate.wire.Address;
 
+import java.util.Optional;
+
 /** Connects placed groups to the node's links and its disk. */
 record PlacementWiring(KvdConfig config, NodeThreads threads, GrpcPeers peers)
         implements PlacementHost {
@@ -41,6 +43,14 @@ record PlacementWiring(KvdConfig config, NodeThreads threads, GrpcPeers peers)
                 .host(member.id())
                 .orElseGet(
                         () -> Address.isValid(address) ? Address.parse(address).host() : address);
+    }
+
+    @Override
+    public Optional<String> siteOf(NodeId node) {
+        return Optional.ofNullable(
+                node.equals(config.id())
+                        ? config.node().site()
+                        : peers.directory().sites().get(node));
     }
 
     @Override

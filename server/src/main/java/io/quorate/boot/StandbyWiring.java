@@ -14,6 +14,7 @@ import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.GroupReconciler;
+import io.quorate.replica.placement.NodeReports;
 import io.quorate.replica.standby.PromotionState;
 import io.quorate.replica.standby.StandbyConfig;
 import io.quorate.replica.standby.StandbyDriver;
@@ -147,6 +148,11 @@ final class StandbyWiring implements StandbyHost {
     @Override
     public Directory directory() {
         return reconciler.directory();
+    }
+
+    @Override
+    public NodeReports reports() {
+        return reconciler.placement().reports();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.peer;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineView;
@@ -43,8 +44,8 @@ import java.util.function.Predicate;
  */
 public final class GrpcPeers implements Outbox {
 
-    /** How many bytes may wait for the connection to one member. */
-    public static final long LINK_BYTES_MAX = PeerLink.WAITING_BYTES_MAX;
+    /** How many bytes may wait for the connections to all members together. */
+    public static final long LINK_BYTES_MAX = 64L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPeers.class);
 
@@ -55,6 +56,7 @@ public final class GrpcPeers implements Outbox {
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
     final PeerCodec codec;
+    private final BudgetShare linkMemory = BudgetShare.of(LINK_BYTES_MAX);
     final Handshake handshake;
     private final EventLoop loop;
     private final TlsDialler tls;
@@ -276,6 +278,7 @@ public final class GrpcPeers implements Outbox {
                         loop,
                         () -> helloTo(peer),
                         directory,
+                        linkMemory.newShare(),
                         lostDiskGuard,
                         current -> onRemoved(peer, current));
         links.put(peer, link);

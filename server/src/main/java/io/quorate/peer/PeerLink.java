@@ -13,6 +13,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.core.Alarm;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
@@ -57,7 +58,7 @@ final class PeerLink {
      * How many bytes may queue for a slow peer. This is several times the size of the entries that
      * a leader may have in flight.
      */
-    static final long WAITING_BYTES_MAX = 16L << 20;
+    private static final long WAITING_BYTES_MAX = 16L << 20;
 
     /**
      * A frame (a batch of messages) is sent once it reaches this many bytes. It may overshoot by
@@ -77,6 +78,10 @@ final class PeerLink {
 
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
     private long waitingBytes;
+
+    /** This link's part of the bytes that may wait on all links together. */
+    private final BudgetShare memory;
+
     private PeerFrame.Builder next = PeerFrame.newBuilder();
     private long nextBytes;
     private Optional<Connection> connection = Optional.empty();
@@ -109,6 +114,7 @@ final class PeerLink {
             EventLoop loop,
             Supplier<Hello> hello,
             PeerDirectory directory,
+            BudgetShare memory,
             LostDiskGuard lostDiskGuard,
             Consumer<Map<String, String>> onRemoved) {
         this.peer = peer;
@@ -118,6 +124,7 @@ final class PeerLink {
         this.loop = loop;
         this.hello = hello;
         this.directory = directory;
+        this.memory = memory;
         this.lostDiskGuard = lostDiskGuard;
         this.onRemoved = onRemoved;
     }
@@ -209,7 +216,7 @@ final class PeerLink {
         if (!isUp() || waitingBytes > WAITING_BYTES_MAX) return;
         waiting.addFirst(
                 new Frame(PeerFrame.newBuilder().setProbe(message).build(), message.size()));
-        waitingBytes += message.size();
+        setWaitingBytes(waitingBytes + message.size());
         drain();
     }
 
@@ -228,20 +235,37 @@ final class PeerLink {
         next = PeerFrame.newBuilder();
         nextBytes = 0;
         if (!isUp()) return;
-        if (waitingBytes + frame.bytes() > WAITING_BYTES_MAX) {
+        if (!hasRoomFor(frame)) {
             directory.listener().dropped(peer);
             return;
         }
         directory.listener().sent(peer, frame.bytes());
         waiting.add(frame);
-        waitingBytes += frame.bytes();
+        setWaitingBytes(waitingBytes + frame.bytes());
         drain();
     }
 
     void close() {
         isClosed = true;
+        waiting.clear();
+        setWaitingBytes(0);
         directory.connected(peer, false);
         connection.ifPresent(open -> open.channel().shutdownNow());
+    }
+
+    /** When all links together are full, each keeps a fair share, and at least one frame. */
+    private boolean hasRoomFor(Frame frame) {
+        if (waiting.isEmpty()) return true;
+        long wanted = waitingBytes + frame.bytes();
+        memory.hold(wanted);
+        long limit = Math.min(WAITING_BYTES_MAX, memory.retainLimit());
+        memory.hold(waitingBytes);
+        return wanted <= limit;
+    }
+
+    private void setWaitingBytes(long bytes) {
+        waitingBytes = bytes;
+        memory.hold(bytes);
     }
 
     private boolean isUp() {
@@ -253,7 +277,7 @@ final class PeerLink {
         ClientCallStreamObserver<PeerFrame> requests = stream.get().requests;
         while (!waiting.isEmpty() && requests.isReady()) {
             Frame frame = waiting.poll();
-            waitingBytes -= frame.bytes();
+            setWaitingBytes(waitingBytes - frame.bytes());
             requests.onNext(frame.frame());
         }
     }
@@ -271,7 +295,7 @@ final class PeerLink {
         stream = successor;
         successor = Optional.empty();
         waiting.clear();
-        waitingBytes = 0;
+        setWaitingBytes(0);
         next = PeerFrame.newBuilder();
         nextBytes = 0;
         directory.connected(peer, false);

@@ -86,6 +86,7 @@ final class AccessPoliciesTest {
             Transactions OBSERVE, Transactions/Pause BACKUP,
             Placement OPERATE, Placement/Status SIGNED_IN,
             Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
+            Standby/Recover RECOVER,
             Elections LOCK, Elections/Leader READ, Elections/Observe READ,
             Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE,
             Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A link to a peer that takes everything, and sometimes hangs up. */
@@ -40,6 +42,7 @@ final class LivePeerLinkTest {
     private final TestEventLoop loop = new TestEventLoop();
     private final BlockingQueue<PeerFrame> frames = new LinkedBlockingQueue<>();
     private final BlockingQueue<StreamObserver<PeerWelcome>> streams = new LinkedBlockingQueue<>();
+    private final BudgetShare ofAnotherLink = BudgetShare.of(GrpcPeers.LINK_BYTES_MAX);
     private Server peer;
     private PeerLink link;
 
@@ -87,6 +90,7 @@ final class LivePeerLinkTest {
                         loop.loop,
                         Hello::getDefaultInstance,
                         TestPeers.directory(),
+                        ofAnotherLink.newShare(),
                         new LostDiskGuard(
                                 self, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}),
                         _ -> {});
@@ -116,6 +120,9 @@ final class LivePeerLinkTest {
                     });
             while (frames.take().getMessagesCount() == 0) {}
         }
+        var capacity = new CompletableFuture<Long>();
+        loop.run(() -> capacity.complete(ofAnotherLink.capacity()));
+        assertEquals(GrpcPeers.LINK_BYTES_MAX, capacity.join());
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -64,6 +65,7 @@ final class MovedPeerTest {
                     loop,
                     Hello::getDefaultInstance,
                     new PeerDirectory(0, new Finding()),
+                    BudgetShare.of(GrpcPeers.LINK_BYTES_MAX),
                     new LostDiskGuard(
                             new NodeId("n1"),
                             new DataDirStatus.Confirmed(),

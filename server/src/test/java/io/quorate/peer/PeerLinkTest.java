@@ -13,6 +13,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -82,6 +83,7 @@ class PeerLinkTest {
                             loop,
                             Hello::getDefaultInstance,
                             TestPeers.directory(),
+                            BudgetShare.of(GrpcPeers.LINK_BYTES_MAX),
                             belonging,
                             _ -> {});
             String name = loop.submit(() -> Thread.currentThread().getName()).get();

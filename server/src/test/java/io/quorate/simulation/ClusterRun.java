@@ -70,9 +70,9 @@ final class ClusterRun {
         List<NodeId> ids = new ArrayList<>();
         for (int i = 0; i < size + NEWCOMERS_MAX; i++) ids.add(SimulatedCluster.id(i));
         int voters =
-                plan.standby()
-                        .map(StandbyPlan::voters)
-                        .or(() -> plan.placement().map(PlacementPlan::voters))
+                plan.placement()
+                        .map(PlacementPlan::voters)
+                        .or(() -> plan.standby().map(StandbyPlan::voters))
                         .orElse(size);
         Members first = Members.withoutAddresses(ids.subList(0, voters), ids.subList(voters, size));
         groups =

@@ -73,6 +73,14 @@ final class NightlyCampaign {
         run("placement", from(RunPlan.PLACED_SEEDS_FROM), Situation.ofPlacement());
     }
 
+    @Test
+    void placementInSites() throws IOException {
+        run(
+                "placement-in-sites",
+                from(RunPlan.PLACED_STANDBY_SEEDS_FROM),
+                Situation.ofPlacementInSites());
+    }
+
     private static Seeds from(long first) {
         return new Seeds(BOTH, first + SEED, 1, SEEDS);
     }

@@ -16,9 +16,16 @@ import io.quorate.simulation.world.SimulatedGroups;
 import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.World;
 
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks that the planner comes to rest when the faults are over. Each placed group then has the
@@ -67,7 +74,8 @@ final class PlacementConvergence {
         }
         for (KeyspaceLocation location : groups.directory().now())
             location.placed().ifPresent(set -> requireCopies(location.group(), set));
-        if (members.switchovers() > 0) world.hit(Situation.VOTE_GIVEN_TO_A_LEARNER);
+        if (members.switchovers() > 0 && groups.standby().isEmpty())
+            world.hit(Situation.VOTE_GIVEN_TO_A_LEARNER);
     }
 
     private String describe() {
@@ -110,7 +118,7 @@ final class PlacementConvergence {
                 || isLedByNonMember(location.group())
                 || own.isChanging()
                 || !own.ids().equals(set.replicas())
-                || !own.voters().equals(set.replicas());
+                || !own.voters().equals(set.voters());
     }
 
     /** A node that has missed its removal hands over only after some seconds without group 1. */
@@ -121,11 +129,56 @@ final class PlacementConvergence {
                 .anyMatch(replica -> replica.engine().view().leads());
     }
 
-    /** A group that lacks a copy, or has one on a draining node, must have a stated obstacle. */
+    /**
+     * A group that lacks a copy in a site, or has one on a draining node, must have a stated
+     * obstacle. If the primary site has all its copies, they vote.
+     */
     private void requireCopies(GroupId group, ReplicaSet set) {
-        SortedSet<NodeId> usable = new TreeSet<>(members.ids());
+        Map<String, List<NodeId>> sites =
+                members.ids().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        groups::siteOf, TreeMap::new, Collectors.toList()));
+        String primary =
+                Collections.max(
+                        sites.keySet(),
+                        Comparator.comparingInt(
+                                site -> among(members.voters(), sites.get(site)).size()));
+        sites.forEach(
+                (site, nodes) -> {
+                    SortedSet<NodeId> held = set.nodes();
+                    held.removeIf(
+                            node ->
+                                    members.ids().contains(node)
+                                            ? !nodes.contains(node)
+                                            : !site.equals(primary));
+                    requireCopies(
+                            group,
+                            set,
+                            held,
+                            new TreeSet<>(nodes),
+                            site.equals(primary)
+                                    ? set.copies()
+                                    : Math.min(set.copies(), nodes.size()));
+                });
+        SortedSet<NodeId> inPrimary = among(set.nodes(), sites.get(primary));
+        InvariantViolation.require(
+                inPrimary.size() != set.copies() || inPrimary.equals(NodeId.nodesOf(set.voters())),
+                "%s rests with %s, and the primary site is %s",
+                group,
+                set,
+                primary);
+    }
+
+    private void requireCopies(
+            GroupId group,
+            ReplicaSet set,
+            SortedSet<NodeId> held,
+            SortedSet<NodeId> site,
+            int copies) {
+        SortedSet<NodeId> usable = new TreeSet<>(site);
         usable.removeAll(groups.directory().current().placement().draining());
-        if (set.replicas().size() == set.copies() && usable.containsAll(set.nodes())) return;
+        if (held.size() == copies && usable.containsAll(held)) return;
         Optional<PlacementStatus> status =
                 cluster.leader()
                         .flatMap(SimulatedHost::process)
@@ -135,20 +188,19 @@ final class PlacementConvergence {
                         .flatMap(its -> its.groups().stream())
                         .filter(its -> its.id().equals(group))
                         .allMatch(its -> its.obstacle().isPresent());
-        boolean isDrainOnly =
-                members.ids().containsAll(set.nodes()) && set.replicas().size() == set.copies();
+        boolean isDrainOnly = site.containsAll(held) && held.size() == copies;
         InvariantViolation.require(
                 hasObstacle
                         && (isDrainOnly
-                                || set.nodes().containsAll(usable)
-                                || !usable.containsAll(among(set.nodes(), members.ids()))),
+                                || held.containsAll(usable)
+                                || !usable.containsAll(among(held, site))),
                 "%s rests with %s, and the status is %s",
                 group,
                 set,
                 status);
     }
 
-    private static SortedSet<NodeId> among(SortedSet<NodeId> some, SortedSet<NodeId> others) {
+    private static SortedSet<NodeId> among(SortedSet<NodeId> some, Collection<NodeId> others) {
         var common = new TreeSet<>(some);
         common.retainAll(others);
         return common;

@@ -35,6 +35,10 @@ public record PlacementPlan(
                 Randomness.logarithmic(random, 200_000_000, 3_000_000_000L));
     }
 
+    PlacementPlan withNodes(int count) {
+        return new PlacementPlan(count, 3, zones, nodesPerHost, copiesMin, repairAfterNanos);
+    }
+
     public String zoneOf(NodeId node) {
         return zones == 0 ? "" : "z" + index(node) % zones;
     }

@@ -6,9 +6,11 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.txn.TxnTable;
@@ -25,6 +27,7 @@ import io.quorate.simulation.client.SimulatedClient;
 import io.quorate.simulation.fault.FaultHealer;
 import io.quorate.simulation.fault.PromotionOperator;
 import io.quorate.simulation.model.CommittedHistory;
+import io.quorate.simulation.node.SimulatedGroupHost;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.node.SimulatedReplica;
 import io.quorate.simulation.workload.TxnWorkload;
@@ -41,8 +44,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -51,7 +56,8 @@ import java.util.stream.Stream;
 /**
  * The ending in which one site is lost or cut off in the middle of the faults, and the other is
  * promoted. The old site goes on with the true history as long as it can. The new one has to serve
- * every keyspace and take in a new member, and the old one is fenced when it returns.
+ * every keyspace and take in a new member, and the old one is fenced when it returns. With placed
+ * groups, some runs lose part of a site too, and recover from what is left of it.
  */
 final class PromotionPhase {
 
@@ -82,6 +88,10 @@ final class PromotionPhase {
     private final List<SimulatedHost> standbys = new ArrayList<>();
     private final List<SimulatedHost> others = new ArrayList<>();
     private boolean isFenced;
+
+    /** Present for a recovery: the members of the site that are lost. */
+    private Optional<SortedSet<NodeId>> lost = Optional.empty();
+
     private final RetryTimer retries;
 
     PromotionPhase(
@@ -105,8 +115,10 @@ final class PromotionPhase {
 
     private void readLags() {
         SimulatedHost host = cluster.hosts().get(random.nextInt(cluster.hosts().size()));
-        if (host.isUp() && !host.isPaused() && host.isWitness())
-            lags.shown(host.id(), host.process().orElseThrow().hosting().standby().status());
+        if (host.isUp() && !host.isPaused() && host.isWitness()) {
+            SimulatedGroupHost node = host.process().orElseThrow().hosting();
+            lags.shown(host.id(), node.standby().status(), node.directory());
+        }
         healer.after(PROBE_NANOS, this::readLags);
     }
 
@@ -114,10 +126,13 @@ final class PromotionPhase {
         healer.endFaults();
         String site = loseASite();
         if (standbys.isEmpty()) return;
-        boolean linkReturns = random.nextInt(4) == 0;
+        boolean linkReturns = random.nextInt(4) == 0 && lost.isEmpty();
         if (linkReturns) restoreLinksOnceFrozen();
-        boolean mustSucceed = haveMajority(site) && !linkReturns;
-        var operator = new PromotionOperator(world, cluster, site, standbys, check);
+        boolean mustSucceed =
+                lost.isPresent()
+                        ? standbys.stream().allMatch(host -> takesPart(site, host.id()))
+                        : haveMajority(site) && !linkReturns;
+        var operator = new PromotionOperator(world, cluster, site, lost, standbys, check);
         operator.begin();
         long endNanos = world.nowNanos() + (mustSucceed ? PROMOTION_NANOS_MAX : ATTEMPT_NANOS);
         waiter.until(
@@ -138,9 +153,10 @@ final class PromotionPhase {
         probeOldSite();
         List<SimulatedHost> voters =
                 new ArrayList<>(chosen.members().ids().stream().map(cluster::host).toList());
+        boolean hasLostGroups = deleteLostGroups(voters);
         requireService(voters);
-        if (txns.isPresent() && !operator.allowsTorn()) {
-            txns.get().requireWhole(group -> state(voters.getFirst(), group));
+        if (txns.isPresent() && !operator.allowsTorn() && !hasLostGroups) {
+            txns.get().requireWhole(group -> states(voters, group).stream().findFirst());
             world.hit(Situation.PROMOTION_KEPT_TXNS_WHOLE);
         }
         waiter.until("an end of the faults", operator::areFaultsOver);
@@ -156,15 +172,28 @@ final class PromotionPhase {
         boolean isEastPrimary =
                 plan.siteOf(cluster.host(members.voters().first()).index())
                         .equals(StandbyPlan.SITES.getFirst());
-        String site = StandbyPlan.SITES.get(isEastPrimary == (random.nextInt(6) > 0) ? 1 : 0);
+        if (groups.placement().isPresent() && random.nextInt(3) == 0) {
+            lost = Optional.of(new TreeSet<>());
+            check.expectRecovery();
+        }
+        String site =
+                StandbyPlan.SITES.get(
+                        isEastPrimary == (random.nextInt(6) > 0 && lost.isEmpty()) ? 1 : 0);
         cluster.all().forEach(host -> host.observe(check));
         boolean isCutOff = random.nextBoolean();
         world.event("site lost", Trace.NOBODY, site.hashCode(), site + " is left");
         for (SimulatedHost host : List.copyOf(cluster.hosts())) {
             // Removed members that nobody stops or tells could promote the site that they once
             // were.
+            boolean isInSite = plan.siteOf(host.index()).equals(site);
+            boolean isNamed =
+                    lost.isPresent()
+                            && isInSite
+                            && members.find(host.id()).isPresent()
+                            && (host.isLost() || random.nextBoolean());
+            if (isNamed) lost.get().add(host.id());
             if (host.isLost() || members.isRemoved(host.id())) cluster.retire(host);
-            else (plan.siteOf(host.index()).equals(site) ? standbys : others).add(host);
+            else (isInSite && !isNamed ? standbys : others).add(host);
         }
         groups.all().forEach(SimulatedGroup::stop);
         cutClientsFrom(standbys);
@@ -208,17 +237,7 @@ final class PromotionPhase {
     private boolean haveMajority(String site) {
         List<Sites> views = new ArrayList<>(List.of(groups.directory().sites()));
         standbys.forEach(host -> views.add(host.storage().roster().sites()));
-        Members members = groups.first().memberships().committedMembers();
-        Predicate<NodeId> takesPart =
-                node ->
-                        standbys.contains(cluster.host(node))
-                                && members.find(node).isPresent()
-                                && cluster.host(node)
-                                        .storage()
-                                        .roster()
-                                        .sites()
-                                        .of(node)
-                                        .equals(site);
+        Predicate<NodeId> takesPart = node -> takesPart(site, node);
         return views.stream()
                         .allMatch(
                                 view ->
@@ -227,12 +246,57 @@ final class PromotionPhase {
                 && standbys.stream().map(SimulatedHost::id).anyMatch(takesPart);
     }
 
+    private boolean takesPart(String site, NodeId node) {
+        return standbys.contains(cluster.host(node))
+                && groups.first().memberships().committedMembers().find(node).isPresent()
+                && cluster.host(node).storage().roster().sites().of(node).equals(site);
+    }
+
+    /**
+     * The operator deletes the keyspaces that have no replica left. Returns whether there were any.
+     */
+    private boolean deleteLostGroups(List<SimulatedHost> hosts) {
+        waiter.until(
+                "a promoted directory",
+                () ->
+                        hosts.stream()
+                                .allMatch(
+                                        host ->
+                                                host.storage()
+                                                        .roster()
+                                                        .sites()
+                                                        .firstEpoch()
+                                                        .isPresent()));
+        Set<GroupId> kept = check.plan().orElseThrow().sources().keySet();
+        List<KeyspaceLocation> gone =
+                hosts.getFirst().storage().roster().locations().stream()
+                        .filter(its -> its.placed().isPresent() && !kept.contains(its.group()))
+                        .toList();
+        for (KeyspaceLocation location : gone) {
+            world.hit(Situation.PLACED_GROUP_LOST);
+            var delete = new Command.DeleteKeyspace(location.keyspace().id());
+            waiter.until(
+                    "an end of the lost " + location.group(),
+                    () -> {
+                        if (retries.tryAcquire())
+                            hosts.forEach(host -> host.propose(GroupId.FIRST, delete, () -> {}));
+                        return hasEnded(hosts, location.group());
+                    });
+        }
+        return !gone.isEmpty();
+    }
+
     private void count(PromotionPlan chosen) {
+        if (lost.isPresent()) world.hit(Situation.CLUSTER_RECOVERED);
         world.hit(Situation.SITE_PROMOTED);
         if (groups.directory().sites().members(chosen.site()).size()
                 > chosen.members().ids().size()) world.hit(Situation.PROMOTION_LEFT_A_STANDBY_OUT);
         for (GroupId id : chosen.sources().keySet()) {
             SimulatedGroup group = groups.of(id);
+            if (chosen.sources().get(id).placed().isPresent())
+                world.hit(Situation.PLACED_GROUP_PROMOTED);
+            if (groups.directory().current().replicasOf(id).flatMap(ReplicaSet::move).isPresent())
+                world.hit(Situation.PROMOTION_ENDED_A_MOVE);
             CommittedHistory old = group.world().history();
             if (old.revisionAt(check.cut(id)) < old.revisionAt(old.applied()))
                 world.hit(Situation.PROMOTION_LOST_WRITES);
@@ -247,7 +311,8 @@ final class PromotionPhase {
             List<GroupId> ids = List.copyOf(check.plan().orElseThrow().sources().keySet());
             GroupId group = ids.get(random.nextInt(ids.size()));
             boolean hasTimeout =
-                    host.storage().roster().sites().timeoutNanos() > 0
+                    lost.isEmpty()
+                            && host.storage().roster().sites().timeoutNanos() > 0
                             && host.storage()
                                             .roster()
                                             .sites()
@@ -278,6 +343,10 @@ final class PromotionPhase {
         return host.replica(group).map(SimulatedReplica::state);
     }
 
+    private static List<KeyValueMachine> states(List<SimulatedHost> hosts, GroupId group) {
+        return hosts.stream().flatMap(host -> state(host, group).stream()).toList();
+    }
+
     /** Every group takes a write. Then all nodes have the same states, and no open transaction. */
     private void requireService(List<SimulatedHost> hosts) {
         Set<GroupId> all = check.plan().orElseThrow().sources().keySet();
@@ -298,9 +367,11 @@ final class PromotionPhase {
                 "equal states in all groups at once",
                 () -> all.stream().allMatch(group -> areEqual(hosts, group)));
         Map<GroupId, SortedMap<GroupId, Long>> checksums = new TreeMap<>();
-        SimulatedHost any = hosts.getFirst();
+
         for (GroupId group : all)
-            state(any, group).ifPresent(its -> checksums.put(group, its.txns().checksums()));
+            states(hosts, group).stream()
+                    .findFirst()
+                    .ifPresent(its -> checksums.put(group, its.txns().checksums()));
         InvariantViolation.require(
                 TxnTable.torn(checksums, _ -> true).isEmpty(),
                 "no backup after the promotion would be whole: %s",
@@ -313,9 +384,10 @@ final class PromotionPhase {
 
     private boolean areEqual(List<SimulatedHost> hosts, GroupId group) {
         if (hasEnded(hosts, group)) return true;
-        List<KeyValueMachine> states =
-                hosts.stream().flatMap(host -> state(host, group).stream()).toList();
-        return states.size() == hosts.size()
+        List<KeyValueMachine> states = states(hosts, group);
+        Optional<ReplicaSet> placed = hosts.getFirst().storage().roster().replicasOf(group);
+        return placed.flatMap(ReplicaSet::move).isEmpty()
+                && states.size() == placed.map(set -> set.replicas().size()).orElse(hosts.size())
                 && states.stream()
                         .allMatch(
                                 its ->

@@ -55,6 +55,9 @@ public record RunPlan(
     /** The first seed with placed groups. Half of those have transactions, and the others rings. */
     public static final long PLACED_SEEDS_FROM = 5 * TXN_SEEDS_FROM;
 
+    /** The first seed with placed groups in two sites. */
+    public static final long PLACED_STANDBY_SEEDS_FROM = 6 * TXN_SEEDS_FROM;
+
     private static final int OPERATIONS_MIN = 500;
 
     /** A transaction across groups takes many entries, and a hit in a cache none. */
@@ -68,6 +71,7 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
+        if (seed >= PLACED_STANDBY_SEEDS_FROM) return withPlacedGroupsInSites(engine, randomness);
         if (seed >= PLACED_SEEDS_FROM) return withPlacedGroups(engine, randomness);
         if (seed >= RING_SEEDS_FROM) return withRingFeatures(engine, randomness);
         if (seed >= STANDBY_SEEDS_FROM) return withSites(engine, randomness);
@@ -169,6 +173,35 @@ public record RunPlan(
                 false,
                 false,
                 Optional.empty(),
+                Optional.of(placement));
+    }
+
+    private static RunPlan withPlacedGroupsInSites(EngineKind engine, Randomness randomness) {
+        SplittableRandom random = randomness.of("placement");
+        int groups = random.nextInt(3, 5);
+        SwarmConfig drawn = SwarmConfig.draw(randomness.of("swarm"), groups, TXN_OPERATIONS_MIN);
+        var suspensions = SuspendFaults.Kind.draw(random, drawn);
+        StandbyPlan standby =
+                StandbyPlan.draw(
+                                random,
+                                groups,
+                                drawn.clocks().areGood()
+                                        && suspensions != SuspendFaults.Kind.CLOCKS_STOP)
+                        .withSizes(random.nextInt(3, 6), random.nextInt(3, 5));
+        PlacementPlan placement =
+                PlacementPlan.draw(random, drawn).withNodes(standby.voters() + standby.learners());
+        return new RunPlan(
+                engine,
+                randomness,
+                drawn.withSites(placement.nodes()).withSize(placement.nodes()),
+                suspensions,
+                OptionalInt.empty(),
+                Set.of(),
+                false,
+                random.nextBoolean(),
+                false,
+                false,
+                Optional.of(standby),
                 Optional.of(placement));
     }
 

@@ -139,6 +139,15 @@ final class SimulationTest {
                 THREADS);
     }
 
+    @Test
+    void withPlacedGroupsInTwoSitesEverySeedKeepsEveryPromise() {
+        // Few runs lose a whole group, or need force. The nightly tier demands them.
+        Set<Situation> usual = EnumSet.copyOf(Situation.ofPlacementInSites());
+        usual.removeAll(Set.of(Situation.PROMOTION_WAS_FORCED, Situation.PLACED_GROUP_LOST));
+        CampaignRunner.meetAll(
+                usual, RunPlan.PLACED_STANDBY_SEEDS_FROM, 1, SEEDS_WITH_PLACEMENT, THREADS);
+    }
+
     /** Enough has happened for the seeds to mean something. */
     private static void requireEnough(CoverageCounts counts) {
         assertAll(

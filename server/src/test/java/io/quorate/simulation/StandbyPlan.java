@@ -40,6 +40,10 @@ public record StandbyPlan(
                         : 0);
     }
 
+    StandbyPlan withSizes(int first, int second) {
+        return new StandbyPlan(first, second, endsWithPromotion, hasGoodClocks, timeoutNanos);
+    }
+
     public String siteOf(int host) {
         if (host < voters + learners) return SITES.get(host < voters ? 0 : 1);
         return SITES.get(host % 2);

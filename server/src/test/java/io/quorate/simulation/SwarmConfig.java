@@ -162,7 +162,7 @@ public record SwarmConfig(
 
     /** For so many first members. Their clients think longer, because moves take time. */
     SwarmConfig withSize(int members) {
-        return with(members, chaosNanosMin, Math.max(5 * MILLISECOND, thinkNanos), false);
+        return with(members, chaosNanosMin, Math.max(5 * MILLISECOND, thinkNanos), hasSites);
     }
 
     private SwarmConfig with(int members, long chaos, long think, boolean sites) {

@@ -50,7 +50,7 @@ public final class Placement {
      *
      * @param from empty if the group only gains a replica
      * @param to empty if the group only loses one
-     * @param reason one of repair, copies, drain, spread, disk, balance and operator
+     * @param reason one of repair, copies, drain, standby, spread, disk, balance and operator
      * @param stage one of waiting, copying, switching, finished and undone
      * @param copiedBytes the size of the new replica's store
      * @param age for how long the answering member has known the move
@@ -70,8 +70,9 @@ public final class Placement {
     /**
      * A placed group.
      *
-     * @param copies how many replicas it should have
+     * @param copies how many replicas it should have in each site
      * @param replicas the members that have one, without the target of its move
+     * @param learners those of them whose replicas have no vote, as in a standby site
      * @param leader empty if none is known
      */
     public record Group(
@@ -79,6 +80,7 @@ public final class Placement {
             String keyspace,
             int copies,
             List<String> replicas,
+            List<String> learners,
             String leader,
             long storeBytes,
             Optional<Move> move,
@@ -156,7 +158,7 @@ public final class Placement {
         return configure(ConfigurePlacementRequest.newBuilder().setPaused(false));
     }
 
-    /** Makes the planner keep so many voters in group 1. With 0, it changes no votes there. */
+    /** Makes the planner keep so many voters in group 1. With 0, only a drain moves a vote. */
     public ChangeResult setVoters(int voters) {
         return configure(ConfigurePlacementRequest.newBuilder().setVoters(voters));
     }
@@ -199,6 +201,7 @@ public final class Placement {
                 group.getKeyspace(),
                 group.getCopies(),
                 List.copyOf(group.getReplicasList()),
+                List.copyOf(group.getLearnersList()),
                 group.getLeader(),
                 group.getStoreBytes(),
                 group.hasMove() ? Optional.of(read(group.getMove())) : Optional.empty(),

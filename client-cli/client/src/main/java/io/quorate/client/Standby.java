@@ -7,6 +7,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.v1.GroupLag;
 import io.quorate.v1.PromoteSiteRequest;
 import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.RecoverRequest;
 import io.quorate.v1.SiteMember;
 import io.quorate.v1.SiteMemberState;
 import io.quorate.v1.StandbyGrpc;
@@ -103,8 +104,14 @@ public final class Standby {
      *
      * @param lastRevisions the last surviving revision of each keyspace in {@link Promotion#lags};
      *     empty below cluster version 9
+     * @param minorityKeyspaces those of placed groups that go on from a minority of their replicas
+     * @param lostKeyspaces those of placed groups that have no data left, and should be deleted
      */
-    public record PromotionReport(Promotion promotion, Map<String, Long> lastRevisions)
+    public record PromotionReport(
+            Promotion promotion,
+            Map<String, Long> lastRevisions,
+            List<String> minorityKeyspaces,
+            List<String> lostKeyspaces)
             implements CallResult {
 
         @Override
@@ -177,9 +184,42 @@ public final class Standby {
      * a later revision are lost.
      */
     public PromotionReport promoteWithReport(String site, Member coordinator, Mode mode) {
+        return promote(site, coordinator, mode, false);
+    }
+
+    /**
+     * Like {@link #promoteWithReport}, even if the site lacks a majority of a placed group's
+     * replicas.
+     */
+    public PromotionReport promoteByForce(String site, Member coordinator, Mode mode) {
+        return promote(site, coordinator, mode, true);
+    }
+
+    /**
+     * Makes a cluster with placed groups go on without members that are lost, after groups have
+     * lost their majorities. This is the promotion of all other members, which must be up.
+     *
+     * @param coordinator one of those; only its id and address count
+     * @param force whether to go on although that loses groups of which a standby site has replicas
+     * @throws KvException as {@link #promote} does
+     */
+    public PromotionReport recover(
+            List<String> lost, Member coordinator, Mode mode, boolean force) {
+        var request =
+                RecoverRequest.newBuilder()
+                        .addAllLost(lost)
+                        .setForce(force)
+                        .setDryRun(mode == Mode.DRY_RUN)
+                        .setAllowTorn(mode == Mode.ALLOW_TORN)
+                        .build();
+        return ask(coordinator, StandbyGrpc.getRecoverMethod(), request, Standby::read);
+    }
+
+    private PromotionReport promote(String site, Member coordinator, Mode mode, boolean force) {
         var request =
                 PromoteSiteRequest.newBuilder()
                         .setSite(site)
+                        .setForce(force)
                         .setDryRun(mode == Mode.DRY_RUN)
                         .setAllowTorn(mode == Mode.ALLOW_TORN)
                         .build();
@@ -240,6 +280,10 @@ public final class Standby {
                         response.getLagsList().stream().map(Standby::read).toList(),
                         List.copyOf(response.getTornKeyspacesList()),
                         List.copyOf(response.getEmptiedKeyspacesList()));
-        return new PromotionReport(promotion, Map.copyOf(response.getLastRevisionsMap()));
+        return new PromotionReport(
+                promotion,
+                Map.copyOf(response.getLastRevisionsMap()),
+                List.copyOf(response.getMinorityKeyspacesList()),
+                List.copyOf(response.getLostKeyspacesList()));
     }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
         footer = {
             "",
             "The member serves on meanwhile, and gets no new replicas. Remove it when it is empty.",
+            "If it votes in group 1, a learner gets that vote, and its quorum keyspaces.",
             "A replica stays if no other member can take it: 'kvctl placement' shows why.",
             "",
             "Examples:",

@@ -2,6 +2,7 @@ package io.quorate.cli.placement;
 
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.standby.RecoverCommand;
 import io.quorate.client.ChangeResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.Placement;
@@ -17,13 +18,14 @@ import java.io.IOException;
         subcommands = {
             PlacementCommand.Pause.class,
             PlacementCommand.Resume.class,
-            PlacementCommand.Voters.class
+            PlacementCommand.Voters.class,
+            RecoverCommand.class
         },
         footer = {
             "",
             "A placed group lives on only some of the members. The planner moves its replicas when",
             "a member joins, is lost, is drained or fills its disk. In the map, L is the leader, o",
-            "another replica, + a replica being made, and - one that is leaving.",
+            "another voter, s a standby, + a replica being made, and - one that is leaving.",
             "",
             "Examples:",
             "  kvctl keyspace create logs --group new --copies 3",
@@ -95,7 +97,7 @@ public final class PlacementCommand extends Subcommand {
 
         @Parameters(
                 paramLabel = "N",
-                description = "At most 9. With 0, the planner changes no votes in group 1.")
+                description = "At most 9. With 0, only a drain moves a vote of group 1.")
         private int voters;
 
         @Override

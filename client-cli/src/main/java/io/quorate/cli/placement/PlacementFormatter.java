@@ -32,7 +32,7 @@ final class PlacementFormatter {
 
     static String voters(int voters) {
         return voters == 0
-                ? "the planner changes no votes in group 1"
+                ? "the planner keeps no number of voters in group 1"
                 : "the planner keeps " + voters + " voters in group 1";
     }
 
@@ -66,7 +66,10 @@ final class PlacementFormatter {
                         .map(Placement.Member::id)
                         .toList();
         for (Placement.Group group : status.groups()) {
-            long live = group.replicas().stream().filter(up::contains).count();
+            long live =
+                    group.replicas().stream()
+                            .filter(id -> up.contains(id) && !group.learners().contains(id))
+                            .count();
             table.row(
                     live < group.copies() || group.leader().isEmpty()
                             ? Table.Tone.BAD
@@ -87,7 +90,8 @@ final class PlacementFormatter {
         Optional<Placement.Move> move = group.move().filter(its -> !its.isCancelled());
         if (move.filter(its -> its.to().equals(member)).isPresent()) return "+";
         if (!group.replicas().contains(member)) return ".";
-        String role = group.leader().equals(member) ? "L" : "o";
+        String follower = group.learners().contains(member) ? "s" : "o";
+        String role = group.leader().equals(member) ? "L" : follower;
         return move.filter(its -> its.from().equals(member)).isPresent() ? role + "-" : role;
     }
 
@@ -148,6 +152,7 @@ final class PlacementFormatter {
                 .field("keyspace", group.keyspace())
                 .field("copies", group.copies())
                 .field("replicas", group.replicas())
+                .field("learners", group.learners())
                 .field("leader", group.leader())
                 .field("store_bytes", group.storeBytes());
         group.move()

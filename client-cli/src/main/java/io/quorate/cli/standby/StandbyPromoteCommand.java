@@ -1,6 +1,5 @@
 package io.quorate.cli.standby;
 
-import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
@@ -8,18 +7,15 @@ import io.quorate.cli.output.Table;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Standby;
-import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 @Command(
@@ -49,19 +45,24 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
     private boolean allowsTorn;
 
     @Option(
+            names = "--force",
+            description = "Go on although the site lacks a majority of a placed group's replicas.")
+    private boolean isForced;
+
+    @Option(
             names = "--confirm",
             description = "Say what may be lost, and go on only if the answer is yes.")
     private boolean asks;
 
     @Override
     protected int run(KvClient client) throws IOException {
-        if (isDryRun) rejectOptions("with --dry-run", "--allow-torn", "--confirm");
+        if (isDryRun) rejectOptions("with --dry-run", "--allow-torn", "--force", "--confirm");
         if (wantsJson()) rejectOptions("with -o json", "--confirm");
         if (streams().in() instanceof Streams.NoInput) rejectOptions("in the shell", "--confirm");
         Standby.Status status = client.standby().status();
         Standby.Member coordinator = coordinator(status);
         Duration timeout =
-                CHANGE_TIMEOUT
+                Promotions.TIMEOUT
                         .plus(status.timeout().orElse(Duration.ZERO))
                         .plus(globals().timeout());
         Standby withLongTimeout = client.with(client.options().withTimeout(timeout)).standby();
@@ -80,14 +81,12 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;
         Standby.PromotionReport done;
         try {
-            done = withLongTimeout.promoteWithReport(site, coordinator, mode);
+            done =
+                    isForced
+                            ? withLongTimeout.promoteByForce(site, coordinator, mode)
+                            : withLongTimeout.promoteWithReport(site, coordinator, mode);
         } catch (KvException why) {
-            if (why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why)) throw why;
-            String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
-            if (wantsJson())
-                streams().error(ErrorMessages.partlyJson("standby promote", why, facts));
-            else printNote(facts + ".");
-            return ExitCode.OUTCOME_UNKNOWN;
+            return Promotions.interrupted(this, "standby promote", why);
         }
         boolean isAsDescribed =
                 done.promotion().voters().equals(plan.promotion().voters())
@@ -145,16 +144,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
             table.row(Integer.toString(lag.group()), lag.keyspace(), "the writes of " + time);
         }
         table.print(streams);
-        List<String> revisions = new ArrayList<>();
-        new TreeMap<>(report.lastRevisions())
-                .forEach((keyspace, revision) -> revisions.add(keyspace + " " + revision));
-        streams.listLine("last revisions that stay", revisions);
-        streams.listLine(
-                "quorum keyspaces, which have no standby and will be empty",
-                plan.emptiedKeyspaces());
-        streams.listLine(
-                "keyspaces with only parts of some transactions across groups",
-                plan.tornKeyspaces());
+        Promotions.printLosses(report, streams);
         streams.listLine(
                 "left out, because they are down, corrupt or without disk space",
                 leftOut(plan, status));
@@ -178,12 +168,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 .field("epoch", plan.epoch())
                 .field("voters", plan.voters())
                 .field("left_out", leftOut(plan, status))
-                .objects("lags", plan.lags(), lag -> StandbyStatusCommand.fields(json, lag))
-                .object("last_revisions");
-        new TreeMap<>(report.lastRevisions())
-                .forEach((keyspace, revision) -> json.field(keyspace, revision.longValue()));
-        json.end()
-                .field("torn_keyspaces", plan.tornKeyspaces())
-                .field("emptied_keyspaces", plan.emptiedKeyspaces());
+                .objects("lags", plan.lags(), lag -> StandbyStatusCommand.fields(json, lag));
+        Promotions.losses(json, report);
     }
 }

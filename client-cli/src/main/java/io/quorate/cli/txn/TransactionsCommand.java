@@ -63,7 +63,9 @@ public final class TransactionsCommand extends CommandGroup {
             return ExitCode.DONE;
         }
 
-        /** With placed groups, no one member knows all transactions. */
+        /**
+         * With placed groups, no one member knows all. If none answers, one more call tells why.
+         */
         private List<Transactions.Open> open(KvClient client) {
             if (PlacedGroups.of(client).isEmpty())
                 return client.transactions().list().transactions();
@@ -76,7 +78,9 @@ public final class TransactionsCommand extends CommandGroup {
                                                     .listAsync(member.address()))
                             .toList();
             Map<String, Transactions.Open> byId = new TreeMap<>();
-            for (Transactions.OpenList list : Futures.successful(asked))
+            List<Transactions.OpenList> lists = Futures.successful(asked);
+            if (lists.isEmpty()) return client.transactions().list().transactions();
+            for (Transactions.OpenList list : lists)
                 list.transactions().forEach(txn -> byId.putIfAbsent(txn.id(), txn));
             return List.copyOf(byId.values());
         }

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.core.engine.Members;
 import io.quorate.transport.Sockets;
 import io.quorate.wire.Address;
 import io.quorate.wire.ClusterHeader;
@@ -18,7 +19,7 @@ import java.util.Optional;
 final class MemberChannels {
 
     /** The limit on open channels, which is more than a cluster has members. */
-    private static final int CHANNELS_MAX = 32;
+    private static final int CHANNELS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoopGroup loop;
     private final TlsDialler tls;

@@ -8,10 +8,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -23,8 +20,7 @@ public final class LeaderForwarder {
     private final ForwardingChannels channels;
     private final Supplier<Optional<Member>> otherLeader;
     private final GrpcErrors failures;
-    private final Set<ForwardedCall<?, ?>> streams = new LinkedHashSet<>();
-    private boolean isStopping;
+    private final ForwardedStreams streams = new ForwardedStreams();
 
     /** {@code otherLeader} gives the group's leader, if it is known and is not this node. */
     public LeaderForwarder(
@@ -42,16 +38,13 @@ public final class LeaderForwarder {
 
     /** Begins to forward a call with this first request; empty if this node is to serve it. */
     public <Q, A> Optional<ServerCall.Listener<Q>> forward(ServerCall<Q, A> call, Q first) {
-        if (isStopping || onlyReads(first)) return Optional.empty();
+        if (streams.isStopping() || onlyReads(first)) return Optional.empty();
         Optional<ForwardingChannels.Target> leader = otherLeader.get().flatMap(channels::to);
         if (leader.isEmpty()) return Optional.empty();
         Supplier<StatusRuntimeException> unreachable =
                 () -> failures.of(new Failure.NotLeader(Optional.of(leader.get().leader())));
         var forwarded = new ForwardedCall<>(channels, call, leader.get(), failures, unreachable);
-        if (!forwarded.isUnary()) {
-            streams.add(forwarded);
-            forwarded.onEnd(() -> streams.remove(forwarded));
-        }
+        streams.track(forwarded);
         return Optional.of(forwarded);
     }
 
@@ -66,7 +59,6 @@ public final class LeaderForwarder {
      * pending requests. Otherwise the shutdown would cut the stream with writes in flight.
      */
     public void stop() {
-        isStopping = true;
-        List.copyOf(streams).forEach(stream -> stream.endEarly(new Failure.ShuttingDown()));
+        streams.stop();
     }
 }

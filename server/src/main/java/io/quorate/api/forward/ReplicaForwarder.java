@@ -10,30 +10,35 @@ import io.quorate.core.placement.ReplicaSet;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.placement.NodeReports;
 
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Forwards calls for a placed group that this node does not serve, to a node that does. That is the
- * group's leader if one is known, so the call needs no second hop. Runs on the event loop.
+ * group's leader if one is known, so the call needs no second hop. A read stays in this node's
+ * site. Runs on the event loop.
  */
 public final class ReplicaForwarder {
 
     private final ForwardingChannels channels;
     private final NodeReports reports;
     private final Function<NodeId, Optional<Member>> connected;
-    private final Set<ForwardedCall<?, ?>> streams = new LinkedHashSet<>();
-    private boolean isStopping;
+    private final Predicate<NodeId> isFar;
+    private final ForwardedStreams streams = new ForwardedStreams();
 
-    /** {@code connected} finds another member, if this node is connected to it. */
+    /**
+     * @param connected finds another member, if this node is connected to it
+     * @param isFar whether a node is in another site
+     */
     public ReplicaForwarder(
             ForwardingChannels channels,
             NodeReports reports,
-            Function<NodeId, Optional<Member>> connected) {
+            Function<NodeId, Optional<Member>> connected,
+            Predicate<NodeId> isFar) {
+        this.isFar = isFar;
         this.channels = channels;
         this.reports = reports;
         this.connected = connected;
@@ -44,8 +49,11 @@ public final class ReplicaForwarder {
         return ofGroup.of(new Failure.NotLeader(leader(ofGroup.group(), replicas)));
     }
 
-    public boolean knowsLeader(GroupId group, ReplicaSet replicas) {
-        return leader(group, replicas).isPresent();
+    /**
+     * Whether a client should be sent to the leader. Without one, a replica may still serve a read.
+     */
+    public boolean redirects(GroupId group, ReplicaSet replicas, boolean isRead) {
+        return leader(group, replicas).filter(node -> !isRead || !isFar.test(node)).isPresent();
     }
 
     private Optional<NodeId> leader(GroupId group, ReplicaSet replicas) {
@@ -61,14 +69,15 @@ public final class ReplicaForwarder {
      */
     public <Q, A> ServerCall.Listener<Q> forward(
             ServerCall<Q, A> call, boolean isRead, ReplicaSet replicas, GrpcErrors ofGroup) {
-        if (isStopping) throw ofGroup.of(new Failure.ShuttingDown());
+        if (streams.isStopping()) throw ofGroup.of(new Failure.ShuttingDown());
         Supplier<StatusRuntimeException> unreachable =
                 () ->
-                        isStopping
+                        streams.isStopping()
                                 ? ofGroup.of(new Failure.ShuttingDown())
                                 : ofGroup.unreachable(replicas.nodes());
         ForwardingChannels.Target target =
                 reports.nodesByPreference(ofGroup.group(), replicas).stream()
+                        .sorted(Comparator.comparing(node -> isRead && isFar.test(node)))
                         .flatMap(node -> connected.apply(node).stream())
                         .findFirst()
                         .flatMap(channels::to)
@@ -76,16 +85,12 @@ public final class ReplicaForwarder {
         var forwarded = new ForwardedCall<>(channels, call, target, ofGroup, unreachable);
         forwarded.hideRedirects();
         if (isRead) forwarded.markAsRead();
-        if (!forwarded.isUnary()) {
-            streams.add(forwarded);
-            forwarded.onEnd(() -> streams.remove(forwarded));
-        }
+        streams.track(forwarded);
         return forwarded;
     }
 
     /** Stops forwarding, and ends each stream once its pending requests are answered. */
     public void stop() {
-        isStopping = true;
-        List.copyOf(streams).forEach(stream -> stream.endEarly(new Failure.ShuttingDown()));
+        streams.stop();
     }
 }

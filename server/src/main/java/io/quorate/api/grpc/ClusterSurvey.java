@@ -99,7 +99,7 @@ final class ClusterSurvey {
     /** The availability of a placed group that no node has reported. */
     GroupAvailability ofSilent(ReplicaSet set) {
         return new GroupAvailability(
-                NodeId.nodesOf(set.replicas()),
+                NodeId.nodesOf(set.voters()),
                 new TreeSet<>(),
                 Members.MAJORITY,
                 false,

@@ -145,7 +145,12 @@ final class GroupServices {
                     leases.stop();
                     placement.ended();
                 };
-        calls = new GroupCalls(services, Optional.of(forwarder), group::hasVote, stop);
+        calls =
+                new GroupCalls(
+                        services,
+                        Optional.of(forwarder),
+                        () -> group.serves(local.directory()),
+                        stop);
     }
 
     /** The services of a ring. Every member serves them, whether it is a replica or not. */

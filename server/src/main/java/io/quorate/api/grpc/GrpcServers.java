@@ -268,7 +268,10 @@ public final class GrpcServers {
                 context.links().directory(),
                 members,
                 new ReplicaForwarder(
-                        channels, local.placement().reports(), context.links()::connectedMember),
+                        channels,
+                        local.placement().reports(),
+                        context.links()::connectedMember,
+                        local.standby()::isFar),
                 nodeServices);
     }
 

@@ -24,7 +24,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.planner.ClusterState;
-import io.quorate.core.planner.NodeLoads;
+import io.quorate.core.planner.Founders;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.StoreCapacity;
 import io.quorate.replica.api.Failure;
@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -59,7 +58,6 @@ final class KeyspacePlacement {
     private final LocalGroups localGroups;
     private final GrpcErrors failures;
     private final PeerDirectory peers;
-    private final String ownSite;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     /** The routes of the keyspace creations that are proposed but not yet answered. */
@@ -67,7 +65,6 @@ final class KeyspacePlacement {
 
     KeyspacePlacement(ServiceContext node, ServedGroup group, GrpcErrors failures) {
         this.peers = node.links().directory();
-        this.ownSite = node.links().self().site();
         this.loop = node.loop();
         this.group = group;
         this.localGroups = node.localGroups();
@@ -88,11 +85,6 @@ final class KeyspacePlacement {
     /** Throws a gRPC error unless the cluster can have placed groups. */
     void requirePlacement() {
         requireVersion("placement", ClusterVersion.WITH_PLACEMENT);
-        var sites = new TreeSet<>(localGroups.directory().sites().names());
-        sites.add(ownSite);
-        for (NodeId member : group.engineView().members().ids())
-            Optional.ofNullable(peers.sites().get(member)).ifPresent(sites::add);
-        if (sites.size() > 1) throw ApiError.UNFIT_CHANGE.notDone(PlacementRules.ONE_SITE_ONLY);
     }
 
     /** Chooses the nodes of a new placed group. Throws a gRPC error if too few can take it. */
@@ -100,18 +92,13 @@ final class KeyspacePlacement {
         requirePlacement();
         ClusterState cluster = localGroups.placement().clusterState();
         Requests.check(PlacementRules.whyInvalidCopies(copies, cluster.members()));
-        var loads = new NodeLoads(cluster);
-        pendingCreations.forEach(route -> loads.reserve(nodesOf(route)));
-        List<NodeId> nodes = loads.placeNewGroup(copies);
-        if (nodes.size() == copies)
-            return Route.InGroup.placedOn(engine, copies, nodes).inEpoch(cluster.members().epoch());
-        throw ApiError.UNFIT_CHANGE.notDone(
-                "only "
-                        + nodes.size()
-                        + " of the members can take one of "
-                        + copies
-                        + " copies: "
-                        + loads.whyNone(nodes, 0));
+        List<NodeId> reserved =
+                pendingCreations.stream().flatMap(route -> nodesOf(route).stream()).toList();
+        Founders founders = Founders.choose(cluster, copies, reserved);
+        if (founders.whyTooFew().isPresent())
+            throw ApiError.UNFIT_CHANGE.notDone(founders.whyTooFew().get());
+        return Route.InGroup.placedOn(engine, copies, founders.voters(), founders.learners())
+                .inEpoch(cluster.members().epoch());
     }
 
     /** The nodes that hold a store of a group or ring. */
@@ -144,11 +131,21 @@ final class KeyspacePlacement {
         if (group.state().keyspaces().named(name).isPresent()) return call;
         List<Route> routes = new ArrayList<>(pendingCreations);
         group.state().directory().locations().forEach(location -> routes.add(location.route()));
+        Map<NodeId, Long> held =
+                routes.stream()
+                        .flatMap(its -> nodesOf(its).stream())
+                        .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
         for (NodeId member : nodesOf(route)) {
-            long stores = 1 + routes.stream().filter(its -> nodesOf(its).contains(member)).count();
+            long stores = 1 + held.getOrDefault(member, 0L);
             StoreCapacity capacity = peers.capacity(member);
             if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
                 throw ApiError.KEYSPACE_FULL.notDone(capacity.explain(member));
+            if (stores > Directory.LOCATIONS_MAX && group.state().directory().hasPlacedGroups())
+                throw ApiError.KEYSPACE_FULL.notDone(
+                        member
+                                + " holds "
+                                + Directory.LOCATIONS_MAX
+                                + " groups, which is the most: add members");
         }
         pendingCreations.add(route);
         return Observers.of(
@@ -211,28 +208,22 @@ final class KeyspacePlacement {
      * quorum keyspace, and for a placed group most of whose nodes were removed from the cluster.
      */
     Optional<Keyspace> deletedByDirectory(String name) {
-        Predicate<ReplicaSet> isLost =
-                set ->
-                        2
-                                        * NodeId.nodesOf(set.replicas()).stream()
-                                                .filter(
-                                                        group.engineView().members().ids()
-                                                                ::contains)
-                                                .count()
-                                <= set.replicas().size();
-        return quorumKeyspace(name)
-                .or(
-                        () ->
-                                localGroups
-                                        .directory()
-                                        .named(name)
-                                        .filter(
-                                                home ->
-                                                        group.id().isFirst()
-                                                                && home.placed()
-                                                                        .filter(isLost)
-                                                                        .isPresent())
-                                        .map(KeyspaceLocation::keyspace));
+        Optional<Keyspace> lost =
+                localGroups
+                        .directory()
+                        .named(name)
+                        .filter(
+                                home ->
+                                        group.id().isFirst()
+                                                && home.placed().filter(this::isLost).isPresent())
+                        .map(KeyspaceLocation::keyspace);
+        return quorumKeyspace(name).or(() -> lost);
+    }
+
+    private boolean isLost(ReplicaSet set) {
+        SortedSet<NodeId> left = NodeId.nodesOf(set.voters());
+        left.retainAll(group.engineView().members().ids());
+        return 2 * left.size() <= set.voters().size();
     }
 
     /** The protobuf description of a keyspace that is listed in this group's state. */
@@ -272,7 +263,10 @@ final class KeyspacePlacement {
                     localGroups
                             .directory()
                             .replicasOf(id)
-                            .filter(_ -> !held.containsKey(id) || !home.hasVote());
+                            .filter(
+                                    _ ->
+                                            !held.containsKey(id)
+                                                    || !home.serves(localGroups.directory()));
             if (elsewhere.isPresent()) reported(listed, id, elsewhere.get()).ifPresent(all::add);
             else home.state().keyspaces().named(listed.name()).ifPresent(all::add);
         }

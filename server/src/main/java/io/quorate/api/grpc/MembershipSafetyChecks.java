@@ -3,7 +3,9 @@ package io.quorate.api.grpc;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.call.ApiError;
+import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.AvailabilityImpact;
 import io.quorate.core.directory.GroupAvailability;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -45,6 +47,7 @@ record MembershipSafetyChecks(
      * Group 1's consensus engine checks its own quorum, and whether the change is valid.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
+        requireReadable(change);
         if (!first.engineView().leads()
                 || localGroups.directory().locations().isEmpty()
                 || !(change.from(members())
@@ -59,6 +62,21 @@ record MembershipSafetyChecks(
                     refuseUnsafe(impacts.subList(1, impacts.size()));
                     propose.run();
                 });
+    }
+
+    private void requireReadable(MembershipChange change) {
+        if (first.state().clusterVersion() < ClusterVersion.WITH_PLACEMENT
+                && change.from(members())
+                        instanceof MembershipChange.Result.Valid(TargetMembership target)
+                && members().towards(target).members().size()
+                        > Math.max(
+                                members().members().size(), Members.MEMBERS_OF_OLD_RELEASES_MAX)) {
+            String feature =
+                    "a cluster of over " + Members.MEMBERS_OF_OLD_RELEASES_MAX + " members";
+            throw GrpcErrors.unsupported(
+                    ClusterVersion.neededFor(feature, ClusterVersion.WITH_PLACEMENT)
+                            + "; not done");
+        }
     }
 
     private static void refuseUnsafe(List<KeyspaceImpact> impacts) {

@@ -20,6 +20,7 @@ import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.planner.ClusterState;
 import io.quorate.core.planner.NodeLoads;
 import io.quorate.core.planner.NodeState;
+import io.quorate.core.planner.SiteState;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
@@ -89,6 +90,7 @@ record PlacementService(
                 .setKeyspace(group.keyspace())
                 .setCopies(group.copies())
                 .addAllReplicas(GroupsService.names(group.replicas()))
+                .addAllLearners(GroupsService.names(group.learners()))
                 .setLeader(name(group.leader()))
                 .setStoreBytes(group.bytes());
         group.obstacle()
@@ -215,7 +217,11 @@ record PlacementService(
         ClusterState cluster = localGroups.placement().clusterState();
         ClusterState.Group group = cluster.groups().get(move.group());
         if (group == null) return Optional.of("group " + move.group().value() + " has no leader");
-        return new NodeLoads(cluster).whyNot(move.to().orElseThrow(), group.bytes());
+        NodeId from = move.from().orElseThrow();
+        NodeId to = move.to().orElseThrow();
+        if (SiteState.of(cluster).stream().anyMatch(site -> site.has(from) != site.has(to)))
+            return Optional.of(from + " and " + to + " are in different sites");
+        return new NodeLoads(cluster).whyNot(to, group.bytes());
     }
 
     private void propose(PlacementChange change, StreamObserver<ChangeResponse> responses) {

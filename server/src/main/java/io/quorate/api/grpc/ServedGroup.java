@@ -8,6 +8,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
@@ -42,8 +43,11 @@ public record ServedGroup(
                 .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
     }
 
-    boolean hasVote() {
-        return engineView.members().hasVote(self);
+    /** Whether this replica takes calls, if its group is placed. */
+    boolean serves(Directory newest) {
+        Members members = engineView.members();
+        return members.hasVote(self)
+                || newest.replicasOf(id).filter(set -> set.isServedBy(self, members)).isPresent();
     }
 
     ReplicaPosition position() {

@@ -11,12 +11,14 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.standby.PromotionRequest;
+import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.standby.StandbyMessage;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.transport.Responses;
 import io.quorate.v1.GroupLag;
 import io.quorate.v1.PromoteSiteRequest;
 import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.RecoverRequest;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.Site;
 import io.quorate.v1.SiteMemberState;
@@ -28,6 +30,7 @@ import io.quorate.v1.SwitchoverResponse;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Describes the sites, and starts a switchover or a promotion. Runs on the event loop. */
@@ -98,22 +101,45 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
 
     @Override
     public void promote(PromoteSiteRequest request, StreamObserver<PromoteSiteResponse> responses) {
-        var callback =
-                new PromotionRequest.Callback() {
-                    @Override
-                    public void done(PromotionRequest.Result result) {
-                        Responses.send(responses, toWire(result));
-                    }
+        localGroups
+                .standby()
+                .promote(
+                        new PromotionRequest(
+                                site(request.getSite()),
+                                Optional.empty(),
+                                request.getAllowTorn(),
+                                request.getForce(),
+                                request.getDryRun(),
+                                responding(responses)));
+    }
 
-                    @Override
-                    public void failed(String why, boolean hasFrozen) {
-                        Responses.fail(responses, hasFrozen ? stillFrozen(why) : refusal(why));
-                    }
-                };
-        String site = site(request.getSite());
-        var promotion =
-                new PromotionRequest(site, request.getAllowTorn(), request.getDryRun(), callback);
-        localGroups.standby().promote(promotion);
+    @Override
+    public void recover(RecoverRequest request, StreamObserver<PromoteSiteResponse> responses) {
+        var lost = new TreeSet<NodeId>();
+        request.getLostList().forEach(name -> lost.add(ClusterService.id(name)));
+        StandbyDriver standby = localGroups.standby();
+        standby.promote(
+                new PromotionRequest(
+                        standby.siteName(),
+                        Optional.of(lost),
+                        request.getAllowTorn(),
+                        request.getForce(),
+                        request.getDryRun(),
+                        responding(responses)));
+    }
+
+    private PromotionRequest.Callback responding(StreamObserver<PromoteSiteResponse> responses) {
+        return new PromotionRequest.Callback() {
+            @Override
+            public void done(PromotionRequest.Result result) {
+                Responses.send(responses, toWire(result));
+            }
+
+            @Override
+            public void failed(String why, boolean hasFrozen) {
+                Responses.fail(responses, hasFrozen ? stillFrozen(why) : refusal(why));
+            }
+        };
     }
 
     private StatusRuntimeException stillFrozen(String why) {
@@ -132,6 +158,10 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
         result.lastRevisions()
                 .forEach((id, last) -> response.putLastRevisions(keyspaceOf(id), last));
         result.torn().forEach(group -> response.addTornKeyspaces(keyspaceOf(group)));
+        for (GroupId group : result.withoutMajority()) {
+            if (result.plan().hasDataOf(group)) response.addMinorityKeyspaces(keyspaceOf(group));
+            else response.addLostKeyspaces(keyspaceOf(group));
+        }
         for (KeyspaceLocation location : localGroups.directory().locations()) {
             if (location.isLostWithAllBut(voters))
                 response.addEmptiedKeyspaces(location.keyspace().name());

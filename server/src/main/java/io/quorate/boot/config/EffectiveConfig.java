@@ -6,6 +6,7 @@ import io.quorate.replica.history.HistoryRetention;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -66,6 +67,7 @@ final class EffectiveConfig {
             case STANDBY_TIMEOUT ->
                     config.node().standbyTimeout().map(time -> time.isPositive() ? time : "off");
             case INITIAL_CLUSTER -> config.isJoining() ? "" : cluster.initialMembers();
+            case INITIAL_LEARNERS -> List.copyOf(cluster.initialLearners());
             case MOVED_TO -> addresses.movedTo();
             case JOIN -> cluster.join();
             case RESTORE_FROM -> cluster.restoreFrom();

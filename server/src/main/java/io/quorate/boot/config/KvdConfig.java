@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -59,6 +61,7 @@ public record KvdConfig(
      *     restored, if any. Every handshake contains it. 0 until a joining node has asked for it
      * @param initialMembers the first members with their peer addresses; for a joining node, only
      *     itself
+     * @param initialLearners those of them that begin without a vote
      * @param join client addresses of members of the cluster to join; empty for a first member
      * @param restoreFrom the saved snapshot with which all first members begin at their first
      *     start; empty if there is none, or if the node has already begun
@@ -69,6 +72,7 @@ public record KvdConfig(
             String name,
             long id,
             SortedMap<NodeId, Address> initialMembers,
+            SortedSet<NodeId> initialLearners,
             List<Address> join,
             Optional<Path> restoreFrom,
             Duration newClusterWait,
@@ -76,7 +80,14 @@ public record KvdConfig(
 
         private Cluster withId(long another) {
             return new Cluster(
-                    name, another, initialMembers, join, restoreFrom, newClusterWait, repairAfter);
+                    name,
+                    another,
+                    initialMembers,
+                    initialLearners,
+                    join,
+                    restoreFrom,
+                    newClusterWait,
+                    repairAfter);
         }
     }
 
@@ -234,20 +245,26 @@ public record KvdConfig(
     public Members firstMembers() {
         if (isJoining()) return Members.NONE;
         var voters = new TreeMap<NodeId, String>();
+        var learners = new TreeMap<NodeId, String>();
         cluster.initialMembers()
-                .forEach((member, address) -> voters.put(member, address.toString()));
-        return Members.ofVoters(voters);
+                .forEach(
+                        (member, address) ->
+                                (cluster.initialLearners().contains(member) ? learners : voters)
+                                        .put(member, address.toString()));
+        return Members.settled(voters, learners);
     }
 
     /**
      * Computes a cluster's id: the first eight bytes of the SHA-256 of its name and its sorted
      * members. Nodes with another name or member list therefore belong to another cluster.
      */
-    static long clusterId(String clusterName, SortedMap<NodeId, Address> initialCluster) {
+    static long clusterId(
+            String clusterName, SortedMap<NodeId, Address> initialCluster, Set<NodeId> learners) {
         var text = new StringBuilder(clusterName);
         for (Map.Entry<NodeId, Address> member : initialCluster.entrySet()) {
             text.append('\n').append(member.getKey()).append('=');
             text.append(member.getValue().canonical());
+            if (learners.contains(member.getKey())) text.append(" learner");
         }
         return BigEndian.getLong(ContentHash.of(Bytes.utf8(text.toString())), 0);
     }

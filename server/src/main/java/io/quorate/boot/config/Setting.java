@@ -52,6 +52,11 @@ enum Setting {
             "N=H:P,...",
             "Each member's name, and the peer address where the other members dial it. Give every"
                     + " member the same list. Default: this node alone."),
+    INITIAL_LEARNERS(
+            Group.CLUSTER,
+            "N,...",
+            "The members of --initial-cluster that begin without a vote. At most 9 may have one."
+                    + " Give every member the same list."),
     JOIN(
             Group.CLUSTER,
             "H:P,...",

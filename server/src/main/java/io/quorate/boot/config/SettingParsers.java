@@ -23,8 +23,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -113,17 +115,13 @@ final class SettingParsers {
                         .formatted(NodeId.CHARACTERS_MAX));
     }
 
+    static SortedSet<NodeId> nodeIds(String text) throws InvalidSettingException {
+        var ids = new TreeSet<NodeId>();
+        for (String name : text.split(",", -1)) ids.add(nodeId(name.strip()));
+        return Collections.unmodifiableSortedSet(ids);
+    }
+
     static SortedMap<NodeId, Address> members(String text) throws InvalidSettingException {
-        return members(text, MEMBERS_MAX);
-    }
-
-    /** Parses {@code --moved-to}. It allows more members than an initial cluster may have. */
-    static SortedMap<NodeId, Address> movedMembers(String text) throws InvalidSettingException {
-        return members(text, Members.MEMBERS_MAX);
-    }
-
-    private static SortedMap<NodeId, Address> members(String text, int max)
-            throws InvalidSettingException {
         SortedMap<NodeId, Address> members = new TreeMap<>();
         Map<String, NodeId> owners = new TreeMap<>();
         for (String member : text.split(",", -1)) {
@@ -143,9 +141,9 @@ final class SettingParsers {
                         "gives " + other + " and " + id + " the same address, " + address);
             }
         }
-        if (members.size() > max) {
+        if (members.size() > Members.MEMBERS_MAX) {
             throw new InvalidSettingException(
-                    "names " + members.size() + " members; the most is " + max);
+                    "names " + members.size() + " members; the most is " + Members.MEMBERS_MAX);
         }
         return Collections.unmodifiableSortedMap(members);
     }

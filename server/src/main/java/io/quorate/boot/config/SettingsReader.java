@@ -17,8 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Builds a {@link KvdConfig} from the settings' texts, or reports all their problems at once. */
@@ -64,6 +67,10 @@ final class SettingsReader {
         var id = read(Setting.ID, SettingParsers::nodeId);
         var members = read(Setting.INITIAL_CLUSTER, SettingParsers::members);
         if (id.isPresent() && members.isPresent()) checkMember(id.get(), members.get());
+        var learners =
+                read(Setting.INITIAL_LEARNERS, SettingParsers::nodeIds).orElse(new TreeSet<>());
+        if (members.isPresent() || !given.containsKey(Setting.INITIAL_CLUSTER))
+            checkVoters(members.orElse(new TreeMap<>()).keySet(), learners);
         var join = read(Setting.JOIN, SettingParsers::addresses);
         if (join.isPresent()) {
             checkJoin();
@@ -74,7 +81,7 @@ final class SettingsReader {
             String why = "a node with --join gets its data from the cluster: give one of the two";
             addProblem(Setting.RESTORE_FROM, why);
         }
-        var moved = read(Setting.MOVED_TO, SettingParsers::movedMembers).orElse(new TreeMap<>());
+        var moved = read(Setting.MOVED_TO, SettingParsers::members).orElse(new TreeMap<>());
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
         var tls = readTls();
@@ -85,12 +92,13 @@ final class SettingsReader {
         Path directory = dataDir.orElse(Path.of("quorate-data", self.name()));
         var node = new KvdConfig.Node(self, directory, zone, host, site, standbyTimeout);
         var first = network.get().members();
-        long clusterId = join.isPresent() ? 0 : KvdConfig.clusterId(name, first);
+        long clusterId = join.isPresent() ? 0 : KvdConfig.clusterId(name, first, learners);
         var cluster =
                 new KvdConfig.Cluster(
                         name,
                         clusterId,
                         first,
+                        learners,
                         join.orElse(List.of()),
                         restoreFrom,
                         wait,
@@ -241,6 +249,22 @@ final class SettingsReader {
         for (NodeId member : members.keySet()) {
             if (!member.equals(id)) checkDialAddress(Setting.INITIAL_CLUSTER, members.get(member));
         }
+    }
+
+    private void checkVoters(Set<NodeId> members, SortedSet<NodeId> learners) {
+        int voters = members.size() - learners.size();
+        if (!members.containsAll(learners))
+            addProblem(Setting.INITIAL_LEARNERS, "names a node that is not in --initial-cluster");
+        else if (voters == 0 && !learners.isEmpty())
+            addProblem(Setting.INITIAL_LEARNERS, "leaves the cluster without a voter");
+        else if (voters > SettingParsers.MEMBERS_MAX)
+            addProblem(
+                    Setting.INITIAL_CLUSTER,
+                    "names "
+                            + voters
+                            + " members that vote; the most is "
+                            + SettingParsers.MEMBERS_MAX
+                            + ". Name the others in --initial-learners");
     }
 
     private void checkDialAddress(Setting setting, Address address) {

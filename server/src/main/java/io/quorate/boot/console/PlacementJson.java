@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.json.JsonText;
 import io.quorate.replica.placement.PlacementStatus;
 
+import java.util.Collection;
 import java.util.Optional;
 
 /** Writes the map of placed groups for the console. */
@@ -30,9 +31,8 @@ record PlacementJson(JsonText json) {
                 .field("up", group.copiesUp())
                 .field("leader", name(group.leader()))
                 .field("bytes", group.bytes())
-                .field(
-                        "replicas",
-                        String.join(",", group.replicas().stream().map(NodeId::name).toList()));
+                .field("replicas", names(group.replicas()))
+                .field("learners", names(group.learners()));
         group.obstacle().ifPresent(obstacle -> json.field("obstacle", obstacle.why()));
         group.move().ifPresent(this::move);
         json.end();
@@ -52,5 +52,9 @@ record PlacementJson(JsonText json) {
 
     private static String name(Optional<NodeId> node) {
         return node.map(NodeId::name).orElse("");
+    }
+
+    private static String names(Collection<NodeId> nodes) {
+        return String.join(",", nodes.stream().map(NodeId::name).toList());
     }
 }

@@ -13,7 +13,9 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -172,6 +174,7 @@ final class BackupRestorer {
             KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
             List<KeyspaceLocation> locations = first.directory().locations();
             backup.requireAllGroups(locations);
+            requireRoom(first.directory());
             for (KeyspaceLocation location : locations) {
                 Optional<Manifest> part = backup.next();
                 if (part.isEmpty()) delete(location, first, directories);
@@ -183,6 +186,21 @@ final class BackupRestorer {
             bases.put(GroupId.FIRST, first.applied());
             warnOperator(first);
             return new RosterFile(first.directory(), first.epoch());
+        }
+    }
+
+    /** Every node checks all founders, so that none starts a cluster that another refuses. */
+    private void requireRoom(Directory directory) throws IOException {
+        for (NodeId node : founders.ids()) {
+            int held = new Roster(directory, node).replicas().size();
+            if (held > Directory.LOCATIONS_MAX)
+                throw new IOException(
+                        node
+                                + " would hold "
+                                + held
+                                + " groups, and the most is "
+                                + Directory.LOCATIONS_MAX
+                                + ": restore on more members");
         }
     }
 

@@ -236,8 +236,8 @@ public final class SoleSurvivor {
         if (storage.roster().directory().hasPlacedGroups()) {
             throw new StartupException(
                     "the cluster has placed groups, whose replicas on other nodes would be"
-                            + " lost: save a snapshot with the members that are left, and restore"
-                            + " it");
+                            + " lost: start all members that are left, and run 'kvctl placement"
+                            + " recover'");
         }
         refuseHole(found);
         if (found.base().index() == 0 && found.tail().isEmpty()) {

@@ -106,7 +106,8 @@ public record IdentityFile(
                     ("belongs to cluster %016x, and this is cluster %016x: --initial-cluster or"
                                     + " --cluster-name is not the same as when kvd created the"
                                     + " directory. For members with new addresses, leave both as"
-                                    + " they were, and add --moved-to. A node that began alone"
+                                    + " they were, and add --moved-to. --initial-learners counts"
+                                    + " too. A node that began alone"
                                     + " without the list needs --initial-cluster"
                                     + " %s=FIRST-PEER-ADDRESS, and one that joined needs --join")
                             .formatted(clusterId, cluster, self);

@@ -7,6 +7,7 @@ import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.core.CloseGuard;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.ExpectedJournal;
@@ -117,14 +118,22 @@ public record NodeStorage(
         var plain = GroupStorage.LogSource.in(journal, config.id());
         Optional<PromotionPlan> plan = promotion.pending(config.id());
         if (plan.isEmpty()) return plain;
-        return (group, applied, members) -> {
-            Optional<EngineKind> engine =
-                    group.isFirst()
-                            ? Optional.of(config.consensus().engine())
-                            : roster.directory().find(group).flatMap(KeyspaceLocation::engine);
-            if (engine.isPresent())
-                plan.get().carryOut(config.id(), group, engine.get(), journal, applied);
-            return plain.after(group, applied, members);
+        return (log, applied, members) -> {
+            if (log.isFirst())
+                plan.get()
+                        .carryOut(config.id(), log, config.consensus().engine(), journal, applied);
+            for (Roster.Assignment replica : roster.of(config.id()).replicas()) {
+                KeyspaceLocation location = replica.location();
+                if (replica.log().equals(log) && location.engine().isPresent())
+                    plan.get()
+                            .carryOut(
+                                    replica.id(),
+                                    location.group(),
+                                    location.engine().get(),
+                                    journal,
+                                    applied);
+            }
+            return plain.after(log, applied, members);
         };
     }
 

@@ -11,7 +11,6 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 
 /** How a keyspace outside the metadata group is replicated: by its own group, or by quorums. */
@@ -36,9 +35,13 @@ public sealed interface Route {
         }
 
         /** A new group on some nodes. Its members need no addresses, because group 1 has them. */
-        public static InGroup placedOn(EngineKind engine, int copies, Collection<NodeId> nodes) {
-            Members founders = Members.withoutAddresses(nodes, List.of());
-            return new InGroup(engine, founders, Optional.of(ReplicaSet.of(copies, nodes)));
+        public static InGroup placedOn(
+                EngineKind engine,
+                int copies,
+                Collection<NodeId> voters,
+                Collection<NodeId> learners) {
+            Members founders = Members.withoutAddresses(voters, learners);
+            return new InGroup(engine, founders, Optional.of(ReplicaSet.of(copies, founders)));
         }
 
         /** This route for a group that begins in the given epoch of its cluster. */

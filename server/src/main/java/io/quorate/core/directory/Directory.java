@@ -19,6 +19,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -40,10 +43,13 @@ public record Directory(
         PlacementSettings placement) {
 
     /**
-     * The most consensus groups and quorum keyspaces in total, not counting the metadata group. A
-     * node can host that many within the default limits on memory and open files.
+     * The most consensus groups and quorum keyspaces on one node, not counting the metadata group.
+     * A node can host that many within the default limits on memory and open files.
      */
     public static final int LOCATIONS_MAX = 100;
+
+    /** The most of them in a cluster. Only placed groups can go beyond {@link #LOCATIONS_MAX}. */
+    public static final int CLUSTER_LOCATIONS_MAX = 1_000;
 
     /**
      * How many group numbers are skipped after a restore or disaster failover. The lost writes may
@@ -62,7 +68,16 @@ public record Directory(
 
     /** The location of the keyspace that lives in this group or ring. */
     public Optional<KeyspaceLocation> find(GroupId group) {
-        return locations.stream().filter(location -> location.group().equals(group)).findAny();
+        int low = 0;
+        int high = locations.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = locations.get(middle).group().compareTo(group);
+            if (order == 0) return Optional.of(locations.get(middle));
+            if (order < 0) low = middle + 1;
+            else high = middle - 1;
+        }
+        return Optional.empty();
     }
 
     public Optional<KeyspaceLocation> named(String name) {
@@ -82,6 +97,14 @@ public record Directory(
         return find(group).flatMap(KeyspaceLocation::placed);
     }
 
+    /** The replica sets of all placed groups. */
+    public SortedMap<GroupId, ReplicaSet> replicaSets() {
+        var sets = new TreeMap<GroupId, ReplicaSet>();
+        for (KeyspaceLocation location : locations)
+            location.placed().ifPresent(set -> sets.put(location.group(), set));
+        return sets;
+    }
+
     public boolean hasPlacedGroups() {
         for (KeyspaceLocation location : locations) {
             if (location.placed().isPresent()) return true;
@@ -94,9 +117,18 @@ public record Directory(
         return placement.voters() > 0 || !placement.draining().isEmpty() || hasPlacedGroups();
     }
 
-    /** Whether no further group or ring can be created. */
-    public boolean isFull() {
-        return locations.size() >= LOCATIONS_MAX || last.value() >= GroupId.REPLICA_LOGS_FROM - 1;
+    /**
+     * The limit that forbids one more group or ring with this route; empty if it can be created.
+     */
+    public OptionalInt limitFor(Route route) {
+        if (locations.size() >= CLUSTER_LOCATIONS_MAX) return OptionalInt.of(CLUSTER_LOCATIONS_MAX);
+        boolean isPlaced = route instanceof Route.InGroup group && group.placed().isPresent();
+        long onAllMembers =
+                locations.stream().filter(location -> location.placed().isEmpty()).count();
+        boolean isFull =
+                (!isPlaced && onAllMembers >= LOCATIONS_MAX)
+                        || last.value() >= GroupId.REPLICA_LOGS_FROM - 1;
+        return isFull ? OptionalInt.of(LOCATIONS_MAX) : OptionalInt.empty();
     }
 
     /** A copy of this directory with one more keyspace, which gets the next group number. */

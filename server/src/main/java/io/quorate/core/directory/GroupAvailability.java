@@ -77,11 +77,12 @@ public record GroupAvailability(
 
     /**
      * How a change of the cluster's members affects a placed group, which does not follow them. A
-     * node that is up must be drained before it leaves. One that is down may leave, if the group
+     * voter that is up must be drained before it leaves. One that is down may leave, if the group
      * can do without it: the planner then makes its replica again.
      */
     public AvailabilityImpact ofChange(ReplicaSet placed, TargetMembership target) {
         SortedSet<NodeId> leaving = without(placed.nodes(), target.ids());
+        leaving.removeAll(NodeId.nodesOf(placed.learners()));
         SortedSet<NodeId> undrained = among(leaving, up);
         if (undrained.isEmpty()) return ofStop(leaving);
         return AvailabilityImpact.unsafe(

@@ -43,7 +43,10 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                     new KeyspaceLocation(
                             group,
                             keyspace,
-                            placed.map(old -> Route.InGroup.placedOn(engine, old.copies(), nodes))
+                            placed.map(
+                                            old ->
+                                                    Route.InGroup.placedOn(
+                                                            engine, old.copies(), nodes, List.of()))
                                     .orElse(new Route.InGroup(engine, Members.NONE)));
             case Route.OnRing(Ring old) -> on(old.restored(clusterId));
         };

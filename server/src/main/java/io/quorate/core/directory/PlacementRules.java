@@ -12,6 +12,7 @@ import io.quorate.core.placement.PlacementChange.SetCopies;
 import io.quorate.core.placement.PlacementChange.SetDraining;
 import io.quorate.core.placement.PlacementChange.SetPaused;
 import io.quorate.core.placement.PlacementChange.SetVoters;
+import io.quorate.core.placement.PlacementChange.Switchover;
 import io.quorate.core.placement.PlacementSettings;
 import io.quorate.core.placement.ReplicaMove;
 import io.quorate.core.placement.ReplicaSet;
@@ -27,9 +28,8 @@ import java.util.function.UnaryOperator;
  */
 public final class PlacementRules {
 
-    /** Why placed groups and a second site refuse each other. */
-    public static final String ONE_SITE_ONLY =
-            "a cluster cannot have both placed groups and a second site";
+    /** How many replica numbers a promotion skips. The lost writes may have used them. */
+    private static final int PROMOTION_JUMP = 100_000;
 
     private PlacementRules() {}
 
@@ -42,12 +42,14 @@ public final class PlacementRules {
             case CancelMove(GroupId group, _) -> update(directory, group, ReplicaSet::cancel);
             case EndMove(GroupId group, _, boolean isFinished) ->
                     update(directory, group, isFinished ? ReplicaSet::finish : ReplicaSet::undo);
-            case SetCopies(GroupId group, int copies, var members) ->
+            case Switchover(GroupId group, _, var voters) ->
+                    update(directory, group, set -> set.withVoters(voters));
+            case SetCopies(GroupId group, int copies, _) ->
                     directory.with(
                             group,
                             directory
                                     .replicasOf(group)
-                                    .orElse(ReplicaSet.of(copies, members))
+                                    .orElse(ReplicaSet.of(copies, cluster))
                                     .withCopies(copies));
             case SetDraining(NodeId node, boolean isDraining) -> {
                 var nodes = new TreeSet<>(settings.draining());
@@ -60,8 +62,30 @@ public final class PlacementRules {
         };
     }
 
+    /**
+     * The directory after a promotion. Each placed group keeps its replicas on the new members, and
+     * has no move. All of those vote in group 1 at first, so the planner is to restore the number
+     * of voters.
+     */
+    public static Directory promoted(Directory directory, Members members, int votersBefore) {
+        if (!directory.usesPlacement()) return directory;
+        PlacementSettings settings = directory.placement().withMoreReplicas(PROMOTION_JUMP);
+        int voters = settings.votersAmong(members.voters().size(), votersBefore);
+        if (voters < members.voters().size()) settings = settings.withVoters(voters);
+        Directory next = directory.with(settings);
+        for (KeyspaceLocation location : directory.locations()) {
+            if (location.placed().isPresent())
+                next =
+                        update(
+                                next,
+                                location.group(),
+                                set -> set.promoted(members.ids()).orElse(set.undo()));
+        }
+        return next;
+    }
+
     private static Directory begin(BeginMove begin, Directory directory) {
-        PlacementSettings settings = directory.placement().withNextReplica();
+        PlacementSettings settings = directory.placement().withMoreReplicas(1);
         ReplicaSet set = directory.replicasOf(begin.group()).orElseThrow();
         var move =
                 new ReplicaMove(
@@ -80,7 +104,7 @@ public final class PlacementRules {
     /** Why a change does not fit the directory and the cluster's members; empty if it does. */
     public static Optional<String> whyNot(
             PlacementChange change, Directory directory, Members cluster) {
-        if (directory.sites().areSeveral()) return Optional.of(ONE_SITE_ONLY);
+
         return switch (change) {
             case BeginMove begin ->
                     ofPlaced(directory, begin.group(), set -> whyNot(begin, set))
@@ -97,8 +121,12 @@ public final class PlacementRules {
                             directory,
                             group,
                             set -> whyNotOpen(set, move).or(() -> whyNoCancel(set)));
-            case EndMove(GroupId group, long move, _) ->
-                    ofPlaced(directory, group, set -> whyNotOpen(set, move));
+            case EndMove(GroupId group, long move, boolean isFinished) ->
+                    ofPlaced(
+                            directory,
+                            group,
+                            set -> whyNotOpen(set, move).or(() -> whyNoEnd(set, isFinished)));
+            case Switchover it -> ofPlaced(directory, it.group(), set -> whyNot(it, set));
             case SetCopies set -> whyNot(set, directory, cluster);
             case SetDraining(NodeId node, boolean isDraining) ->
                     when(
@@ -145,8 +173,28 @@ public final class PlacementRules {
             return Optional.of(begin.from().get() + " has no replica of " + group);
         if (begin.to().flatMap(set::replicaOn).isPresent())
             return Optional.of(begin.to().get() + " has a replica of " + group + " already");
-        boolean hasSurplus = begin.from().isPresent() && set.replicas().size() > set.copies();
+        boolean hasSurplus =
+                begin.from()
+                        .flatMap(set::replicaOn)
+                        .filter(old -> set.isLearner(old) || set.voters().size() > set.copies())
+                        .isPresent();
         return when(begin.to().isEmpty() && !hasSurplus, group + " has no replica to spare");
+    }
+
+    private static Optional<String> whyNot(Switchover switchover, ReplicaSet set) {
+        return when(
+                set.move().isPresent()
+                        || set.moves() != switchover.after()
+                        || switchover.voters().isEmpty()
+                        || !set.replicas().containsAll(switchover.voters()),
+                "the group's replicas have changed");
+    }
+
+    /** A leader that has seen the cancel may remove the new learner at any later time. */
+    private static Optional<String> whyNoEnd(ReplicaSet set, boolean isFinished) {
+        return when(
+                isFinished && set.onlyAddsLearner() && set.move().orElseThrow().isCancelled(),
+                "the move was cancelled");
     }
 
     /** Why a node may get no replica, as far as group 1's log tells. */

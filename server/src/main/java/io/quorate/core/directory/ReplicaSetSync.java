@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Computes the membership changes that bring a placed group to its replica set, and reads from the
@@ -21,7 +22,8 @@ import java.util.TreeSet;
  *
  * <p>The group's leader may have an old copy of the directory. So every move ends with an id in the
  * group's list of removed members, or with a new voter. No leader can then take the move's other
- * way, or begin it again.
+ * way, or begin it again. Switchovers are numbered, and a leader does nothing by a replica set that
+ * is older than the group's last one.
  */
 public final class ReplicaSetSync {
 
@@ -43,43 +45,85 @@ public final class ReplicaSetSync {
 
     private ReplicaSetSync() {}
 
-    /** How far a move is by a membership. A final answer holds only if that is committed. */
-    public static Progress progress(ReplicaMove move, Members group) {
+    /**
+     * How far the open move is by a membership. A final answer holds only if that is committed.
+     *
+     * @param hasData whether a member has received the group's data
+     */
+    public static Progress progress(ReplicaSet set, Members group, Predicate<NodeId> hasData) {
+        if (set.move().isEmpty()) return Progress.WAITING;
+        ReplicaMove move = set.move().get();
         if (move.old().filter(group::isRemoved).isPresent()) return Progress.FINISHED;
         if (move.added().filter(group::isRemoved).isPresent()) return Progress.UNDONE;
-        if (move.old().isEmpty() && group.voters().contains(move.added().orElseThrow()))
-            return Progress.FINISHED;
+        Optional<NodeId> joined = move.added().filter(id -> group.find(id).isPresent());
+        boolean isAdded =
+                set.onlyAddsLearner()
+                        ? !move.isCancelled() && joined.filter(hasData).isPresent()
+                        : move.old().isEmpty()
+                                && joined.filter(group.voters()::contains).isPresent();
+        if (isAdded) return Progress.FINISHED;
         if (group.isJoint()) return Progress.SWITCHING;
-        return move.added().flatMap(group::find).isPresent() ? Progress.COPYING : Progress.WAITING;
+        return joined.isPresent() ? Progress.COPYING : Progress.WAITING;
     }
 
     /**
      * The changes that the group's leader may ask for, the best first; none if there is nothing to
      * do now. The engine may refuse one and accept a later one.
      */
-    public static List<MembershipChange> steps(Members group, ReplicaSet set) {
-        if (group.isJoint()) return List.of();
-        // A group that was on all members has learners. It may also have gained a member from a
-        // leader with an old list of them. No move adds an id without a number.
-        var learners = new TreeSet<>(group.target().learners().keySet());
-        learners.retainAll(set.replicas());
+    public static List<MembershipChange> steps(
+            Members group, ReplicaSet set, Predicate<NodeId> hasData) {
+        if (group.isJoint() || group.switchovers() > set.switchovers()) return List.of();
+        // A group that was on all members may have gained one from a leader with an old list of
+        // them. No move adds an id without a number.
         SortedSet<NodeId> strays = group.target().ids();
         strays.removeIf(id -> id.replicaNumber() > 0 || set.replicas().contains(id));
-        Optional<ReplicaMove> move = set.move().filter(its -> !progress(its, group).isFinal());
-        move.flatMap(ReplicaMove::old).ifPresent(learners::remove);
+        Optional<ReplicaMove> move =
+                set.move().filter(_ -> !progress(set, group, hasData).isFinal());
+        // Until the group has switched over, a move must not take away one of its present voters.
+        boolean isBehind = group.switchovers() < set.switchovers();
+        if (isBehind) move = move.filter(its -> its.old().filter(group::hasVote).isEmpty());
+
         List<MembershipChange> steps = new ArrayList<>();
         if (!strays.isEmpty()) steps.add(new MembershipChange.Remove(strays));
-        if (!learners.isEmpty()) steps.add(new MembershipChange.Promote(learners));
-        move.flatMap(its -> its.isCancelled() ? undo(its, group) : advance(its, group))
+        steps.add(votes(group, set, isBehind));
+        move.flatMap(
+                        its ->
+                                its.isCancelled()
+                                        ? undo(its, group)
+                                        : advance(its, set, group, hasData))
                 .ifPresent(steps::add);
         steps.removeIf(step -> step.from(group) instanceof MembershipChange.Result.Invalid);
         return steps;
     }
 
-    private static Optional<MembershipChange> advance(ReplicaMove move, Members group) {
+    /** The change that gives the votes to the replicas that should have them. It may be empty. */
+    private static MembershipChange votes(Members group, ReplicaSet set, boolean isBehind) {
+        SortedSet<NodeId> voters = group.target().ids();
+        voters.retainAll(set.holders());
+        voters.removeIf(set::isLearner);
+        if (isBehind) return new MembershipChange.Switchover(voters, set.switchovers());
+        voters.retainAll(set.replicas());
+        voters.retainAll(group.target().learners().keySet());
+        return new MembershipChange.Promote(voters);
+    }
+
+    /** A voter is replaced in one change. A learner leaves when the new one has the data. */
+    private static Optional<MembershipChange> advance(
+            ReplicaMove move, ReplicaSet set, Members group, Predicate<NodeId> hasData) {
         if (move.added().isEmpty()) return move.old().map(ReplicaSetSync::removal);
         NodeId added = move.added().get();
-        if (group.find(added).isPresent()) return Optional.empty();
+        if (group.find(added).isPresent())
+            return move.old()
+                    .filter(old -> group.target().ids().contains(added) && hasData.test(added))
+                    .filter(
+                            old ->
+                                    group.hasVote(added)
+                                            || !(group.hasVote(old)
+                                                    || group.nextVoters().contains(old)))
+                    .map(ReplicaSetSync::removal);
+        if (set.isLearner(added)
+                || move.old().filter(group.target().learners()::containsKey).isPresent())
+            return Optional.of(new MembershipChange.AddLearners(withoutAddress(added)));
         return Optional.of(
                 move.old().isPresent()
                         ? new MembershipChange.Replace(move.old().get(), added, "")

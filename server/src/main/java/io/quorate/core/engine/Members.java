@@ -55,7 +55,10 @@ public record Members(
     }
 
     /** The most members, learners included, that a leader can keep up to date. */
-    public static final int MEMBERS_MAX = 32;
+    public static final int MEMBERS_MAX = 64;
+
+    /** The most members that releases before 0.4.0 can read. */
+    public static final int MEMBERS_OF_OLD_RELEASES_MAX = 32;
 
     /**
      * The most ids of removed nodes that a membership remembers. Beyond this, the oldest id is

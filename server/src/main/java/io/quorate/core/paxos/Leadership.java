@@ -217,9 +217,11 @@ final class Leadership {
             if (values.isEmpty()) break;
             sendAccept(peer, values);
         }
-        if (peer.needsOnlyCheck(learner, reads.lastRound()))
+        // A learner cannot confirm a read, so a new round is no reason to send it a message.
+        long readRound = learner.members().staysLearner(peer.id) ? 0 : reads.lastRound();
+        if (peer.needsOnlyCheck(learner, readRound))
             peer.send(new LeadershipCheck.Request(commander.round, reads.lastRound()));
-        if (peer.isHeartbeatDue(learner, reads.lastRound())) sendAccept(peer, List.of());
+        if (peer.isHeartbeatDue(learner, readRound)) sendAccept(peer, List.of());
     }
 
     private void sendAccept(Progress peer, List<Entry> values) {

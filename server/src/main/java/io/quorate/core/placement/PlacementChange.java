@@ -33,6 +33,14 @@ public sealed interface PlacementChange {
     record EndMove(GroupId group, long move, boolean isFinished) implements PlacementChange {}
 
     /**
+     * Gives a group's votes to these replicas, and makes the others learners.
+     *
+     * @param after as in {@link BeginMove}
+     */
+    record Switchover(GroupId group, long after, SortedSet<NodeId> voters)
+            implements PlacementChange {}
+
+    /**
      * Sets how many replicas a group should have.
      *
      * @param members matters only if the group is on all members. They become its replicas
@@ -54,7 +62,8 @@ public sealed interface PlacementChange {
         SET_COPIES,
         SET_DRAINING,
         SET_PAUSED,
-        SET_VOTERS
+        SET_VOTERS,
+        SWITCHOVER
     }
 
     default void write(RowWriter to) {
@@ -70,6 +79,11 @@ public sealed interface PlacementChange {
                             .varint(it.group.value())
                             .varint(it.move)
                             .flag(it.isFinished);
+            case Switchover it ->
+                    to.choice(Kind.SWITCHOVER)
+                            .varint(it.group.value())
+                            .varint(it.after)
+                            .list(it.voters, to::node);
             case SetCopies it ->
                     to.choice(Kind.SET_COPIES)
                             .varint(it.group.value())
@@ -92,6 +106,11 @@ public sealed interface PlacementChange {
                             from.choice(ReplicaMove.Reason.values()));
             case CANCEL_MOVE -> new CancelMove(new GroupId(from.intVarint()), from.varint());
             case END_MOVE -> new EndMove(new GroupId(from.intVarint()), from.varint(), from.flag());
+            case SWITCHOVER ->
+                    new Switchover(
+                            new GroupId(from.intVarint()),
+                            from.varint(),
+                            new TreeSet<>(from.list(from::node)));
             case SET_COPIES ->
                     new SetCopies(
                             new GroupId(from.intVarint()),

@@ -25,12 +25,24 @@ public record PlacementSettings(
 
     public static final int VOTERS_MAX = 9;
 
+    /** A site of at most so many members becomes primary with a vote in group 1 for each. */
+    private static final int SMALL_SITE_MAX = 5;
+
     public PlacementSettings {
         draining = Collections.unmodifiableSortedSet(new TreeSet<>(draining));
     }
 
-    public PlacementSettings withNextReplica() {
-        return new PlacementSettings(lastReplica + 1, draining, isPaused, voters);
+    /** These settings after so many more replica numbers were used up. */
+    public PlacementSettings withMoreReplicas(int count) {
+        return new PlacementSettings(lastReplica + count, draining, isPaused, voters);
+    }
+
+    /** How many of a site's members should vote in group 1 once it has become the primary site. */
+    public int votersAmong(int members, int votersBefore) {
+        if (voters > 0) return Math.min(members, voters);
+        return members <= SMALL_SITE_MAX
+                ? members
+                : Math.min(Math.min(members, votersBefore), VOTERS_MAX);
     }
 
     public PlacementSettings withDraining(SortedSet<NodeId> nodes) {

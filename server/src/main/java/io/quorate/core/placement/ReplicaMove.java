@@ -28,6 +28,8 @@ public record ReplicaMove(
         /** The group has more or fewer replicas than it should. */
         COPIES,
         DRAIN,
+        /** A standby site has too few replicas of the group. */
+        STANDBY,
         /** The move spreads the group over more zones or hosts. */
         SPREAD,
         /** The old replica's disk is nearly full. */

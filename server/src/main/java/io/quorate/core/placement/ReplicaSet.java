@@ -1,36 +1,57 @@
 package io.quorate.core.placement;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
  * Where a placed group is meant to live. The group's own log says where it does.
  *
- * @param copies how many replicas the group should have
+ * @param copies how many replicas the group should have in each site
  * @param replicas their ids, with the one that is leaving and without the one that is joining
- * @param moves how many moves have begun. The open move has this number
+ * @param learners those of them that have no vote, as in a standby site
+ * @param switchovers the count that the group's membership has once it has these voters
+ * @param moves how many moves and switchovers have begun. The open move has this number
  * @param move the open move; a group has at most one
  */
 public record ReplicaSet(
-        int copies, SortedSet<NodeId> replicas, long moves, Optional<ReplicaMove> move) {
+        int copies,
+        SortedSet<NodeId> replicas,
+        SortedSet<NodeId> learners,
+        long switchovers,
+        long moves,
+        Optional<ReplicaMove> move) {
 
     /** More voters make writes slower, and survive hardly more failures. */
     public static final int COPIES_MAX = 7;
 
     public ReplicaSet {
         replicas = Collections.unmodifiableSortedSet(new TreeSet<>(replicas));
+        learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
     }
 
     /** A group that has not moved. Its replicas have the ids of their nodes. */
-    public static ReplicaSet of(int copies, Collection<NodeId> nodes) {
-        return new ReplicaSet(copies, new TreeSet<>(nodes), 0, Optional.empty());
+    public static ReplicaSet of(int copies, Members members) {
+        return new ReplicaSet(
+                copies,
+                members.ids(),
+                members.learners(),
+                members.switchovers(),
+                0,
+                Optional.empty());
+    }
+
+    public SortedSet<NodeId> voters() {
+        var voters = new TreeSet<>(replicas);
+        voters.removeAll(learners);
+        return voters;
     }
 
     /** The replicas that nodes must hold, with the one that is joining. */
@@ -50,38 +71,96 @@ public record ReplicaSet(
         return holders().stream().filter(replica -> replica.node().equals(node)).findAny();
     }
 
+    /** Whether a holder is to have no vote. A new replica has the role of the one it replaces. */
+    public boolean isLearner(NodeId replica) {
+        return move.filter(its -> its.added().equals(Optional.of(replica)))
+                .map(
+                        its ->
+                                its.old()
+                                        .map(learners::contains)
+                                        .orElse(its.reason() == ReplicaMove.Reason.STANDBY))
+                .orElse(learners.contains(replica));
+    }
+
+    /** Whether a replica with this membership takes calls: it votes, or is a settled learner. */
+    public boolean isServedBy(NodeId replica, Members members) {
+        return members.hasVote(replica)
+                || (learners.contains(replica) && members.find(replica).isPresent());
+    }
+
+    /** Whether the open move only adds a learner. The group's log cannot make that final. */
+    public boolean onlyAddsLearner() {
+        return move.filter(its -> its.old().isEmpty())
+                .flatMap(ReplicaMove::added)
+                .filter(this::isLearner)
+                .isPresent();
+    }
+
     public ReplicaSet withCopies(int wanted) {
-        return new ReplicaSet(wanted, replicas, moves, move);
+        return new ReplicaSet(wanted, replicas, learners, switchovers, moves, move);
     }
 
     public ReplicaSet begin(ReplicaMove next) {
-        return new ReplicaSet(copies, replicas, moves + 1, Optional.of(next));
+        return new ReplicaSet(
+                copies, replicas, learners, switchovers, moves + 1, Optional.of(next));
     }
 
     public ReplicaSet cancel() {
-        return new ReplicaSet(copies, replicas, moves, move.map(ReplicaMove::cancelled));
+        return new ReplicaSet(
+                copies, replicas, learners, switchovers, moves, move.map(ReplicaMove::cancelled));
     }
 
     /** The set after the open move has finished. Its old replica is retired. */
     public ReplicaSet finish() {
         SortedSet<NodeId> next = holders();
         move.flatMap(ReplicaMove::old).ifPresent(next::remove);
-        return new ReplicaSet(copies, next, moves, Optional.empty());
+        var nextLearners = new TreeSet<>(next);
+        nextLearners.removeIf(replica -> !isLearner(replica));
+        return new ReplicaSet(copies, next, nextLearners, switchovers, moves, Optional.empty());
     }
 
     /** The set after the open move was undone. Its new replica is retired. */
     public ReplicaSet undo() {
-        return new ReplicaSet(copies, replicas, moves, Optional.empty());
+        return new ReplicaSet(copies, replicas, learners, switchovers, moves, Optional.empty());
+    }
+
+    /** The set in which these replicas vote, and the others learn. */
+    public ReplicaSet withVoters(Set<NodeId> voters) {
+        var others = new TreeSet<>(replicas);
+        others.removeAll(voters);
+        return new ReplicaSet(
+                copies, replicas, others, switchovers + 1, moves + 1, Optional.empty());
+    }
+
+    /**
+     * The set after a promotion in which only these nodes go on. All holders on them vote. Empty if
+     * they have none, so that the group is lost.
+     */
+    public Optional<ReplicaSet> promoted(Set<NodeId> nodes) {
+        SortedSet<NodeId> left = holders();
+        left.removeIf(replica -> !nodes.contains(replica.node()));
+        if (left.isEmpty()) return Optional.empty();
+        return Optional.of(
+                new ReplicaSet(
+                        copies,
+                        left,
+                        new TreeSet<>(),
+                        switchovers + 1,
+                        moves + 1,
+                        Optional.empty()));
     }
 
     public void write(RowWriter to) {
-        to.varint(copies).list(replicas, to::node).varint(moves).optional(move, it -> it.write(to));
+        to.varint(copies).list(replicas, to::node).list(learners, to::node);
+        to.varint(switchovers).varint(moves).optional(move, it -> it.write(to));
     }
 
     public static ReplicaSet read(RowReader from) {
         return new ReplicaSet(
                 from.intVarint(),
                 new TreeSet<>(from.list(from::node)),
+                new TreeSet<>(from.list(from::node)),
+                from.varint(),
                 from.varint(),
                 from.optional(() -> ReplicaMove.read(from)));
     }

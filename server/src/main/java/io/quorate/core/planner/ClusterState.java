@@ -2,16 +2,14 @@ package io.quorate.core.planner;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.placement.ReplicaSet;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The picture of the cluster from which a plan is made.
@@ -28,14 +26,6 @@ public record ClusterState(
 
     /** A placed group, as its leader's node has reported it. {@code bytes} is its store's size. */
     public record Group(NodeId leader, long bytes) {}
-
-    /** The replica sets of all placed groups. */
-    public SortedMap<GroupId, ReplicaSet> replicaSets() {
-        var sets = new TreeMap<GroupId, ReplicaSet>();
-        for (KeyspaceLocation location : directory.locations())
-            location.placed().ifPresent(set -> sets.put(location.group(), set));
-        return sets;
-    }
 
     /** A node that is no member is dead. */
     NodeState.Health health(NodeId node) {
@@ -79,6 +69,13 @@ public record ClusterState(
         List<NodeId> all = new ArrayList<>(holders);
         all.add(added);
         return spread(all);
+    }
+
+    /** Orders some nodes so that the last is the one whose replica or vote they miss least. */
+    Comparator<NodeId> byDispensability(Collection<NodeId> among) {
+        return Comparator.comparing(this::health)
+                .thenComparing(this::isDraining)
+                .thenComparing(node -> spread(without(among, node)));
     }
 
     static List<NodeId> without(Collection<NodeId> nodes, NodeId one) {

@@ -31,12 +31,12 @@ public final class LeaderPlanner {
         Map<NodeId, Integer> led = new TreeMap<>();
         cluster.groups().values().forEach(group -> led.merge(group.leader(), 1, Integer::sum));
         ToIntFunction<NodeId> count = node -> led.getOrDefault(node, 0);
-        SortedMap<GroupId, ReplicaSet> sets = cluster.replicaSets();
+        SortedMap<GroupId, ReplicaSet> sets = cluster.directory().replicaSets();
         for (GroupId group : cluster.groups().keySet()) {
             if (transfers.size() == TRANSFERS_MAX || sets.get(group).move().isPresent()) continue;
             NodeId from = cluster.groups().get(group).leader();
             Optional<NodeId> to =
-                    sets.get(group).nodes().stream()
+                    NodeId.nodesOf(sets.get(group).voters()).stream()
                             .filter(
                                     node ->
                                             cluster.isUp(node)

@@ -23,52 +23,80 @@ import java.util.function.ToIntFunction;
 /**
  * Plans the moves of replicas. Its rules have the order of {@link Reason}. Each move improves one
  * rule and harms no earlier one, so the planner comes to rest. No move lowers the number of a
- * group's zones or hosts, unless the group has too many replicas.
+ * group's zones or hosts, unless the group has too many replicas. Each site is planned by itself,
+ * the primary one first.
  */
 public final class MovePlanner {
 
     /** A group must change its replicas. {@code from} is the node that gives one up, if any. */
     private record Need(GroupId group, Reason reason, Optional<NodeId> from) {}
 
+    private final SiteState site;
     private final ClusterState cluster;
     private final SortedMap<GroupId, ReplicaSet> sets;
     private final NodeLoads loads;
-    private final List<PlacementChange> changes = new ArrayList<>();
-    private final List<MovePlan.Obstacle> obstacles = new ArrayList<>();
+
+    /** The plan for all sites, with at most one change for each group. */
+    private final SortedMap<GroupId, PlacementChange> changes;
+
+    private final List<MovePlan.Obstacle> obstacles;
 
     /** The nodes of the groups that have no move, no need of one, a leader, and all replicas up. */
     private final SortedMap<GroupId, List<NodeId>> movable = new TreeMap<>();
 
-    private MovePlanner(ClusterState cluster) {
-        this.cluster = cluster;
-        this.sets = cluster.replicaSets();
+    private MovePlanner(
+            SiteState site,
+            SortedMap<GroupId, PlacementChange> changes,
+            List<MovePlan.Obstacle> obstacles) {
+        this.site = site;
+        this.cluster = site.cluster();
+        this.sets = cluster.directory().replicaSets();
         this.loads = new NodeLoads(cluster);
+        this.changes = changes;
+        this.obstacles = obstacles;
     }
 
     public static MovePlan plan(ClusterState cluster) {
-        var planner = new MovePlanner(cluster);
-        planner.meetNeeds();
-        if (!cluster.directory().placement().isPaused()) {
+        SortedMap<GroupId, PlacementChange> changes = new TreeMap<>();
+        List<MovePlan.Obstacle> obstacles = new ArrayList<>();
+        for (SiteState site : SiteState.of(cluster)) {
+            var planner = new MovePlanner(site, changes, obstacles);
+            planner.meetNeeds();
+            if (cluster.directory().placement().isPaused()) continue;
             planner.widenSpreads();
             planner.relieveDisks();
             planner.balance();
         }
-        return new MovePlan(planner.changes, planner.obstacles);
+        return new MovePlan(List.copyOf(changes.values()), obstacles);
     }
 
+    /** The nodes of a group's replicas in this site. */
     private List<NodeId> nodesOf(GroupId group) {
-        return List.copyOf(NodeId.nodesOf(sets.get(group).replicas()));
+        return NodeId.nodesOf(sets.get(group).replicas()).stream().filter(site::has).toList();
+    }
+
+    /**
+     * How many more replicas than it should a group has in this site; negative if it lacks some.
+     */
+    private int surplus(GroupId group, List<NodeId> nodes) {
+        return nodes.size() - site.copies(sets.get(group).copies());
     }
 
     private void meetNeeds() {
         List<Need> needs = new ArrayList<>();
         for (GroupId group : sets.keySet()) {
+            if (changes.containsKey(group)) continue;
             ReplicaSet set = sets.get(group);
             List<NodeId> nodes = nodesOf(group);
+            Optional<SortedSet<NodeId>> voters =
+                    site.isPrimary() ? site.nextVoters(set) : Optional.empty();
             Optional<Need> need = needOf(group, nodes);
             if (set.move().isPresent()) {
                 if (mustCancel(set.move().get(), nodes))
-                    changes.add(new PlacementChange.CancelMove(group, set.moves()));
+                    changes.put(group, new PlacementChange.CancelMove(group, set.moves()));
+            } else if (voters.isPresent()) {
+                changes.put(
+                        group, new PlacementChange.Switchover(group, set.moves(), voters.get()));
             } else if (need.isPresent()) {
                 needs.add(need.get());
             } else if (cluster.groups().containsKey(group)
@@ -86,6 +114,7 @@ public final class MovePlanner {
                 || move.added().isEmpty()
                 || cluster.directory().placement().isPaused()) return false;
         NodeId target = move.added().get().node();
+        if (!site.has(target)) return false;
         if (cluster.health(target).compareTo(Health.STALLED) >= 0
                 || cluster.isDraining(target)
                 || cluster.nodes().get(target).disk().isFull()) return true;
@@ -100,9 +129,13 @@ public final class MovePlanner {
     }
 
     private Optional<Need> needOf(GroupId group, List<NodeId> nodes) {
-        int surplus = nodes.size() - sets.get(group).copies();
+        int surplus = surplus(group, nodes);
         if (surplus > 0)
-            return Optional.of(new Need(group, Reason.COPIES, Optional.of(leastNeeded(nodes))));
+            return Optional.of(
+                    new Need(
+                            group,
+                            Reason.COPIES,
+                            Optional.of(leastNeeded(sets.get(group), nodes))));
         Optional<NodeId> dead =
                 nodes.stream()
                         .filter(this::isDead)
@@ -112,23 +145,21 @@ public final class MovePlanner {
                 nodes.stream().filter(cluster::isDraining).min(Comparator.comparing(cluster::isUp));
         if (surplus < 0
                 && (draining.isEmpty() || !loads.targets(group, nodes, Optional.empty()).isEmpty()))
-            return Optional.of(new Need(group, Reason.COPIES, Optional.empty()));
+            return Optional.of(
+                    new Need(
+                            group,
+                            site.isPrimary() ? Reason.COPIES : Reason.STANDBY,
+                            Optional.empty()));
         return draining.map(node -> new Need(group, Reason.DRAIN, Optional.of(node)));
     }
 
-    /**
-     * The node whose replica a group misses least. A group that was on all members loses its
-     * learners first. They may not have their votes yet, so it would be left with too few voters.
-     */
-    private NodeId leastNeeded(List<NodeId> nodes) {
-        SortedSet<NodeId> voters = cluster.members().voters();
-        boolean hasAllVoters = nodes.containsAll(voters);
+    /** The node whose replica a group misses least. Learners go first. */
+    private NodeId leastNeeded(ReplicaSet set, List<NodeId> nodes) {
+        SortedSet<NodeId> learners = NodeId.nodesOf(set.learners());
         return Collections.max(
                 nodes,
-                Comparator.comparing(cluster::health)
-                        .thenComparing(node -> hasAllVoters && !voters.contains(node))
-                        .thenComparing(cluster::isDraining)
-                        .thenComparing(node -> cluster.spread(ClusterState.without(nodes, node)))
+                Comparator.<NodeId, Boolean>comparing(learners::contains)
+                        .thenComparing(cluster.byDispensability(nodes))
                         .thenComparingInt(loads::replicas));
     }
 
@@ -138,7 +169,7 @@ public final class MovePlanner {
                 need.from.map(from -> ClusterState.without(nodes, from)).orElse(nodes);
         Optional<String> wait = whyWait(need, staying);
         if (wait.isPresent()) block(need, wait.get());
-        else if (nodes.size() > sets.get(need.group).copies()) begin(need, Optional.empty());
+        else if (surplus(need.group, nodes) > 0) begin(need, Optional.empty());
         else moveToBest(need, nodes, staying);
     }
 
@@ -202,7 +233,8 @@ public final class MovePlanner {
     }
 
     private void begin(Need need, Optional<NodeId> to) {
-        changes.add(
+        changes.put(
+                need.group,
                 new PlacementChange.BeginMove(
                         need.group, sets.get(need.group).moves(), need.from, to, need.reason));
         loads.add(need.group, need.from, to);
@@ -260,8 +292,9 @@ public final class MovePlanner {
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
         // A source that could give to an emptier node waits for it. Otherwise replicas move twice.
         Set<NodeId> promised = new TreeSet<>();
+        int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
-            if (loads.whyNot(to, 0).isPresent()) continue;
+            if (loads.replicas(to) > most - 2 || loads.whyNot(to, 0).isPresent()) continue;
             List<Need> offers = offersTo(to, promised);
             while (!loads.isBusy(to) && takeBest(offers, to)) offers = offersTo(to, promised);
             offers.forEach(offer -> promised.add(offer.from.orElseThrow()));

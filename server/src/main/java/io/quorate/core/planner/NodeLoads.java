@@ -44,7 +44,7 @@ public final class NodeLoads {
 
     public NodeLoads(ClusterState cluster) {
         this.cluster = cluster;
-        SortedMap<GroupId, ReplicaSet> sets = cluster.replicaSets();
+        SortedMap<GroupId, ReplicaSet> sets = cluster.directory().replicaSets();
         commonStores = 1 + cluster.directory().locations().size() - sets.size();
         sets.forEach(
                 (group, set) -> {
@@ -143,7 +143,7 @@ public final class NodeLoads {
     }
 
     /** The nodes for the next new group; fewer than its copies if too few can take one. */
-    public List<NodeId> placeNewGroup(int copies) {
+    List<NodeId> placeNewGroup(int copies) {
         var group = new GroupId(cluster.directory().last().value() + 1);
         List<NodeId> nodes = new ArrayList<>();
         for (int i = 0; i < copies; i++)
@@ -152,17 +152,22 @@ public final class NodeLoads {
     }
 
     /** Counts the replicas of a group whose creation is not in the directory yet. */
-    public void reserve(Collection<NodeId> nodes) {
+    void reserve(Collection<NodeId> nodes) {
         for (NodeId node : nodes) of(node).replicas++;
     }
 
     /** Why nodes cannot take a replica of this size: the first few reasons. */
-    public String whyNone(Collection<NodeId> holders, long bytes) {
+    String whyNone(Collection<NodeId> holders, long bytes) {
         List<String> reasons = new ArrayList<>();
         for (NodeId node : cluster.nodes().keySet()) {
             if (!holders.contains(node)) whyNot(node, bytes).ifPresent(reasons::add);
         }
-        if (reasons.isEmpty()) return "every member has one";
+        if (reasons.isEmpty())
+            return "every member"
+                    + (cluster.nodes().size() < cluster.members().ids().size()
+                            ? " of the site"
+                            : "")
+                    + " has one";
         String first = String.join("; ", reasons.subList(0, Math.min(3, reasons.size())));
         return reasons.size() > 3 ? first + "; and " + (reasons.size() - 3) + " more" : first;
     }

@@ -5,12 +5,19 @@ import io.quorate.core.NodeId;
 /**
  * What the planner knows of one member.
  *
+ * @param site empty if it is not known
  * @param zone empty if it has none
  * @param host the machine that it runs on
  * @param capacity how many groups and rings it can hold, with group 1
  */
 public record NodeState(
-        NodeId id, String zone, String host, Health health, DiskUsage disk, int capacity) {
+        NodeId id,
+        String site,
+        String zone,
+        String host,
+        Health health,
+        DiskUsage disk,
+        int capacity) {
 
     public enum Health {
         UP,

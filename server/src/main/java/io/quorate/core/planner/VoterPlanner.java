@@ -13,17 +13,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Chooses the voters of group 1. A draining voter gives its vote to a learner. If the operator has
- * set a number of voters, so does a dead one, and the planner keeps that number. It never removes a
- * member, because that is for good.
+ * Chooses the voters of group 1. A draining voter gives its vote to a learner of the primary site.
+ * If the operator has set a number of voters, so does a dead one, and the planner keeps that
+ * number. It never removes a member, because that cannot be undone.
  */
 public final class VoterPlanner {
 
     private VoterPlanner() {}
 
     /** The next set of voters, which differs by one node or one exchange; empty for no change. */
-    public static Optional<SortedSet<NodeId>> plan(ClusterState cluster) {
-        Members members = cluster.members();
+    public static Optional<SortedSet<NodeId>> plan(ClusterState all) {
+        Members members = all.members();
+        ClusterState cluster = SiteState.of(all, members.nextVoters()).getFirst().cluster();
         PlacementSettings settings = cluster.directory().placement();
         if (settings.isPaused()
                 || members.isJoint()
@@ -36,10 +37,10 @@ public final class VoterPlanner {
                                 voter ->
                                         cluster.isDraining(voter)
                                                 || (replacesDead
-                                                        && cluster.health(voter) == Health.DEAD))
-                        .max(Comparator.comparing(cluster::health));
+                                                        && all.health(voter) == Health.DEAD))
+                        .max(Comparator.comparing(all::health));
         if (settings.voters() > 0 && voters.size() > settings.voters()) {
-            voters.remove(leastNeeded(cluster, voters));
+            voters.remove(Collections.max(voters.reversed(), all.byDispensability(voters)));
             return Optional.of(voters);
         }
         if (voters.size() >= settings.voters()) {
@@ -49,14 +50,6 @@ public final class VoterPlanner {
         Optional<NodeId> learner = bestLearner(cluster, voters);
         learner.ifPresent(voters::add);
         return learner.map(_ -> voters);
-    }
-
-    private static NodeId leastNeeded(ClusterState cluster, SortedSet<NodeId> voters) {
-        return Collections.max(
-                voters.reversed(),
-                Comparator.comparing(cluster::health)
-                        .thenComparing(cluster::isDraining)
-                        .thenComparing(node -> cluster.spread(ClusterState.without(voters, node))));
     }
 
     private static Optional<NodeId> bestLearner(ClusterState cluster, SortedSet<NodeId> voters) {

@@ -237,12 +237,15 @@ final class Replication {
     private void turnEnds(Progress follower, long round, long heldByAll) {
         checkForLoss(follower, round, heldByAll);
         boolean isSent = sendEntries(follower, round, heldByAll);
-        if (!isSent && needsOnlyCheck(follower, round)) {
+        // A learner cannot confirm a read, so a new round is no reason to send it a message.
+        boolean needsRound =
+                follower.sentRound() < round && !state.members().staysLearner(follower.peer);
+        if (!isSent && needsRound && needsOnlyCheck(follower)) {
             var check = new LeadershipCheck.Request(state.currentTerm(), round);
             state.effects.add(new Effect.Send(follower.peer, check));
             follower.sentCheck(round);
         }
-        if (!isSent && isHeartbeatDue(follower, round)) {
+        if (!isSent && ((needsRound && follower.sentRound() < round) || isHeartbeatDue(follower))) {
             send(follower, knownMatch(follower), List.of(), round, heldByAll);
         }
     }
@@ -317,17 +320,15 @@ final class Replication {
      * Whether a new read round is all that the follower lacks. A follower that lacks the commit
      * index gets a heartbeat instead, because its own reads may wait for that index.
      */
-    private boolean needsOnlyCheck(Progress follower, long round) {
+    private boolean needsOnlyCheck(Progress follower) {
         return sendsChecks
-                && follower.sentRound() < round
                 && follower.sentCommit() >= state.commitIndex()
                 && !follower.missesCommit(state.commitIndex())
                 && !state.isHeartbeatDueSince(follower.sentAtNanos());
     }
 
-    private boolean isHeartbeatDue(Progress follower, long round) {
-        return follower.sentRound() < round
-                || follower.missesCommit(state.announcedIndex)
+    private boolean isHeartbeatDue(Progress follower) {
+        return follower.missesCommit(state.announcedIndex)
                 || state.isHeartbeatDueSince(follower.sentAtNanos())
                 || (follower.sentCommit() < state.commitIndex()
                         && state.nowNanos() - commitNoticeNanos() >= 0);

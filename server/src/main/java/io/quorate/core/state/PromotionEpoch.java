@@ -1,5 +1,6 @@
 package io.quorate.core.state;
 
+import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.batch.BatchChanges;
@@ -58,7 +59,9 @@ record PromotionEpoch(
         directory.update(it -> it.inNextEpoch(members, epoch));
         // Recreate the quorum keyspaces that lost all replicas, but only if a standby site was
         // promoted. After a recovery from a lost majority, that is left to the operator.
-        if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
-            directory.update(it -> it.withoutLostRings(members));
+        if (members.switchovers() <= before.map(Members::switchovers).orElse(0L)) return;
+        directory.update(it -> it.withoutLostRings(members));
+        directory.update(
+                it -> PlacementRules.promoted(it, members, before.orElse(members).voters().size()));
     }
 }

@@ -45,16 +45,6 @@ public final class PeerCodecs {
                                 : new LeadershipCheck.Request(check.getTerm(), check.getRound());
                     });
 
-    /** The codec for what may be relayed to another site: a leader's messages to learners. */
-    private static final PeerCodec RELAYED =
-            new PeerCodec(
-                    RaftCodec.KIND,
-                    PaxosCodec.KIND,
-                    LEADERSHIP_CHECK,
-                    DigestCodec.DIGEST,
-                    DigestCodec.HEALTH,
-                    READ_BARRIER);
-
     /** The codec for what the replicas of a consensus group send to each other. */
     private static final PeerCodec OF_GROUPS =
             new PeerCodec(
@@ -65,6 +55,17 @@ public final class PeerCodecs {
                     DigestCodec.DIGEST,
                     DigestCodec.HEALTH,
                     READ_BARRIER);
+
+    /** The codec for what may be relayed to another site: a leader's messages to learners. */
+    private static final PeerCodec RELAYED =
+            new PeerCodec(
+                    RaftCodec.KIND,
+                    PaxosCodec.KIND,
+                    LEADERSHIP_CHECK,
+                    DigestCodec.DIGEST,
+                    DigestCodec.HEALTH,
+                    READ_BARRIER,
+                    PlacementKinds.addressed(OF_GROUPS));
 
     public static final PeerCodec ALL =
             new PeerCodec(

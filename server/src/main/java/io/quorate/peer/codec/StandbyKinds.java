@@ -62,11 +62,11 @@ final class StandbyKinds {
             var group = new GroupId(item.getMessage().getGroup());
             items.add(new Relayed.Item(group, receivers, message));
         }
-        return new Relayed(node(wire.getOrigin()), items);
+        return new Relayed(node(wire.getOrigin()).node(), items);
     }
 
     private static NodeId node(String name) throws MalformedMessage {
-        if (!NodeId.isValid(name))
+        if (!NodeId.isValidInGroup(name))
             throw new MalformedMessage("a relayed message has an invalid id");
         return new NodeId(name);
     }

@@ -8,6 +8,24 @@ import io.quorate.core.engine.PeerMessage;
  */
 public record AddressedMessage(int from, int to, PeerMessage message) implements PeerMessage {
 
+    /** A message with its numbers, whether it has this wrapper or not. */
+    public static AddressedMessage of(PeerMessage sent) {
+        return sent instanceof AddressedMessage its ? its : new AddressedMessage(0, 0, sent);
+    }
+
+    /** The form in which this message travels to the replica with a number. */
+    public PeerMessage sentTo(int replica) {
+        return from == 0 && replica == 0 ? message : new AddressedMessage(from, replica, message);
+    }
+
+    @Override
+    public boolean replaces(PeerMessage earlier) {
+        return earlier instanceof AddressedMessage its
+                && its.from == from
+                && its.to == to
+                && message.replaces(its.message);
+    }
+
     @Override
     public int bytes() {
         return 16 + message.bytes();

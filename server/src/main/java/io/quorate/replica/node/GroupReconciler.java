@@ -11,6 +11,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
@@ -210,9 +211,13 @@ public final class GroupReconciler {
     }
 
     private void syncMembers(ManagedGroup managed, Members cluster) {
-        directory()
-                .replicasOf(managed.group)
-                .ifPresentOrElse(managed::syncReplicas, () -> managed.syncMembers(cluster));
+        // After a promotion, this node's group 1 may still show the directory from before it.
+        if (managed.engine.view().members().epoch() > first().state.epoch()) return;
+        Optional<ReplicaSet> placed = directory().replicasOf(managed.group);
+        if (placed.isEmpty()) managed.syncMembers(cluster);
+        else if (managed.mustHandOver(placed.get()))
+            managed.transferToAny(cluster, scheduler.connected());
+        else managed.syncReplicas(placed.get());
     }
 
     /** This node's groups, without the placed ones. */
@@ -225,9 +230,9 @@ public final class GroupReconciler {
 
     /**
      * Opens and closes this node's replicas to match each new version of the keyspace directory. If
-     * the cluster has standby sites, it first waits until the commit index on disk reaches the log
-     * entry that changed the directory. Until then, promoting a standby site could still roll that
-     * entry back.
+     * the cluster has sites or placed groups, it first waits until the commit index on disk reaches
+     * the log entry that changed the directory. Until then, a promotion could still roll that entry
+     * back.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {
@@ -236,7 +241,7 @@ public final class GroupReconciler {
                     unfollowed.orElseGet(
                             () -> new Seen(directory(), state.applied().index(), state.epoch()));
             boolean waits =
-                    !next.directory.sites().equals(Sites.NONE)
+                    (!next.directory.sites().equals(Sites.NONE) || next.directory.usesPlacement())
                             && first().replica.durableCommit() < next.index;
             unfollowed = waits ? Optional.of(next) : Optional.empty();
             if (waits) return;

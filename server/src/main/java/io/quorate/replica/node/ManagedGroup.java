@@ -45,6 +45,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     private int transferAttempts;
     private int refusedSteps;
     private long rightsVersion;
+    private long handedOverMove;
     private long earlierCommit = Long.MAX_VALUE;
     private long leaderDeadlineNanos = Long.MAX_VALUE;
     private Members syncedClusterMembers = Members.NONE;
@@ -83,10 +84,35 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         }
     }
 
+    /**
+     * Whether this leader's replica is to leave; true only once for each move. A leader that is
+     * removed may hand over to the new replica, which would first have to apply all that it has
+     * just received.
+     */
+    boolean mustHandOver(ReplicaSet set) {
+        boolean leaves =
+                set.move()
+                        .filter(
+                                move ->
+                                        !move.isCancelled()
+                                                && move.old().equals(engine.view().leader()))
+                        .isPresent();
+        if (!leaves || handedOverMove == set.moves()) return false;
+        handedOverMove = set.moves();
+        return true;
+    }
+
     /** Submits the next membership change that brings a placed group to its replica set, if any. */
     void syncReplicas(ReplicaSet set) {
-        List<MembershipChange> steps = ReplicaSetSync.steps(engine.view().members(), set);
+        List<MembershipChange> steps =
+                ReplicaSetSync.steps(engine.view().members(), set, this::hasData);
         if (!steps.isEmpty()) submitOneOf(steps);
+    }
+
+    /** Whether a member has the log up to the last change of members. Only the leader knows. */
+    boolean hasData(NodeId member) {
+        EngineStatus status = engine.status();
+        return status.matchIndexes().getOrDefault(member, -1L) >= status.membersIndex();
     }
 
     private void submitOneOf(List<MembershipChange> steps) {

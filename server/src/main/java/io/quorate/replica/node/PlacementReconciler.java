@@ -225,7 +225,13 @@ public final class PlacementReconciler {
             nodes.put(
                     id,
                     new NodeState(
-                            id, zones.of(id), host.hostOf(member), health(id), disk, capacity));
+                            id,
+                            host.siteOf(id).orElse(directory.sites().of(id)),
+                            zones.of(id),
+                            host.hostOf(member),
+                            health(id),
+                            disk,
+                            capacity));
         }
         SortedMap<GroupId, ClusterState.Group> led = new TreeMap<>();
         for (KeyspaceLocation location : directory.locations()) {

@@ -41,7 +41,8 @@ final class PlacementReporter {
             Optional<KeyspaceLimits> limits,
             long rightsVersion,
             long move,
-            Progress progress) {}
+            Progress progress,
+            SortedSet<NodeId> voters) {}
 
     private final NodeId self;
     private final PlacementHost host;
@@ -111,9 +112,8 @@ final class PlacementReporter {
                 keyspace.map(its -> new Contents(its.limits(), its.usage())),
                 state.accounts().version(),
                 set.moves(),
-                set.move()
-                        .map(move -> ReplicaSetSync.progress(move, applied))
-                        .orElse(Progress.WAITING));
+                ReplicaSetSync.progress(set, applied, managed::hasData),
+                NodeId.nodesOf(applied.isEmpty() ? set.voters() : applied.voters()));
     }
 
     private static News news(GroupId group, Leadership its) {
@@ -123,6 +123,7 @@ final class PlacementReporter {
                 its.contents().map(Contents::limits),
                 its.rightsVersion(),
                 its.move(),
-                its.progress());
+                its.progress(),
+                its.voters());
     }
 }

@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -104,14 +106,26 @@ public final class NodeReports {
     }
 
     /**
-     * The nodes that serve a placed group: its leader, then others that are up, and then the rest.
+     * The nodes that serve a placed group: its leader, then others that are up, with voters first.
      */
     public List<NodeId> nodesByPreference(GroupId group, ReplicaSet set) {
-        List<NodeId> nodes = new ArrayList<>(NodeId.nodesOf(set.replicas()));
-        nodes.sort(Comparator.comparing(node -> !isUp(node)));
+        List<NodeId> nodes =
+                set.replicas().stream()
+                        .sorted(
+                                Comparator.comparing((NodeId id) -> !isUp(id.node()))
+                                        .thenComparing(set::isLearner))
+                        .map(NodeId::node)
+                        .collect(Collectors.toCollection(ArrayList::new));
         Optional<NodeId> leader = leader(group, set).map(Leader::node);
         leader.ifPresent(nodes::remove);
         leader.ifPresent(nodes::addFirst);
         return nodes;
+    }
+
+    /** The nodes that vote in a placed group or are meant to. These differ during a switchover. */
+    public SortedSet<NodeId> voters(GroupId group, ReplicaSet set) {
+        SortedSet<NodeId> voters = NodeId.nodesOf(set.voters());
+        lastLeader(group, set).ifPresent(leader -> voters.addAll(leader.report.voters()));
+        return voters;
     }
 }

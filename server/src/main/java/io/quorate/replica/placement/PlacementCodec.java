@@ -6,6 +6,7 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Usage;
 import io.quorate.core.directory.ReplicaSetSync;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.planner.DiskUsage;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -16,6 +17,7 @@ import io.quorate.replica.placement.PlacementMessage.Report;
 import io.quorate.replica.placement.PlacementMessage.TransferLeadership;
 
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Encodes the messages about placed groups: one byte for the kind, and the fields in order. */
 public final class PlacementCodec {
@@ -51,6 +53,7 @@ public final class PlacementCodec {
     private static void write(RowWriter to, Leadership leader) {
         to.varint(leader.term()).optional(leader.contents(), contents -> write(to, contents));
         to.varint(leader.rightsVersion()).varint(leader.move()).choice(leader.progress());
+        to.list(leader.voters(), to::node);
     }
 
     private static void write(RowWriter to, Contents contents) {
@@ -89,6 +92,7 @@ public final class PlacementCodec {
                                         new Usage(from.varint(), from.varint()))),
                 from.varint(),
                 from.varint(),
-                from.choice(ReplicaSetSync.Progress.values()));
+                from.choice(ReplicaSetSync.Progress.values()),
+                new TreeSet<>(from.list(Members.MEMBERS_MAX, from::node)));
     }
 }

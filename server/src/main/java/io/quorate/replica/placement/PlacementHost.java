@@ -6,6 +6,8 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.planner.DiskUsage;
 
+import java.util.Optional;
+
 /** What placed groups need from the node around them. Called only on the event loop. */
 public interface PlacementHost {
 
@@ -29,6 +31,9 @@ public interface PlacementHost {
 
     /** The machine that a member runs on. */
     String hostOf(Member member);
+
+    /** The site that a node has announced, if it has connected since this node started. */
+    Optional<String> siteOf(NodeId node);
 
     /** How many groups and rings a node can hold, with group 1. */
     int capacity(NodeId node);

@@ -10,6 +10,7 @@ import io.quorate.core.planner.DiskUsage;
 
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 
 /** The messages about placed groups. Only a cluster that uses placement sends them. */
 public sealed interface PlacementMessage extends PeerMessage {
@@ -39,13 +40,15 @@ public sealed interface PlacementMessage extends PeerMessage {
      * @param contents empty once the group has deleted its keyspace
      * @param move the number of the last move that the leader's node knows
      * @param progress how far that move is
+     * @param voters the nodes that vote in the group
      */
     record Leadership(
             long term,
             Optional<Contents> contents,
             long rightsVersion,
             long move,
-            ReplicaSetSync.Progress progress) {}
+            ReplicaSetSync.Progress progress,
+            SortedSet<NodeId> voters) {}
 
     /** What only a keyspace's own group knows of it. */
     record Contents(KeyspaceLimits limits, Usage usage) {}

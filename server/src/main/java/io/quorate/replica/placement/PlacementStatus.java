@@ -36,7 +36,8 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
      * A placed group.
      *
      * @param replicas its nodes, without the one that a move is filling
-     * @param copiesUp how many of those are up
+     * @param learners those of them whose replicas have no vote
+     * @param copiesUp how many of the others are up
      * @param obstacle why the group needs a move and has none
      */
     public record Group(
@@ -44,6 +45,7 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
             String keyspace,
             int copies,
             SortedSet<NodeId> replicas,
+            SortedSet<NodeId> learners,
             int copiesUp,
             Optional<NodeId> leader,
             long bytes,
@@ -83,21 +85,27 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
                                                 settings.draining().contains(node.id())))
                         .toList();
         Map<GroupId, MovePlan.Obstacle> obstacles = new TreeMap<>();
-        MovePlanner.plan(cluster).obstacles().forEach(its -> obstacles.put(its.group(), its));
+        MovePlanner.plan(cluster)
+                .obstacles()
+                .forEach(its -> obstacles.putIfAbsent(its.group(), its));
         List<Group> groups = new ArrayList<>();
         for (KeyspaceLocation location : cluster.directory().locations()) {
             if (location.placed().isEmpty()) continue;
             GroupId id = location.group();
             ReplicaSet set = location.placed().get();
-            SortedSet<NodeId> replicas = NodeId.nodesOf(set.replicas());
+
             Optional<NodeId> last = reports.lastLeader(id, set).map(NodeReports.Leader::node);
             groups.add(
                     new Group(
                             id,
                             location.keyspace().name(),
                             set.copies(),
-                            replicas,
-                            (int) replicas.stream().filter(cluster::isUp).count(),
+                            NodeId.nodesOf(set.replicas()),
+                            NodeId.nodesOf(set.learners()),
+                            (int)
+                                    NodeId.nodesOf(set.voters()).stream()
+                                            .filter(cluster::isUp)
+                                            .count(),
                             Optional.ofNullable(cluster.groups().get(id))
                                     .map(ClusterState.Group::leader),
                             storeBytes(reports, last, id),

@@ -1,8 +1,10 @@
 package io.quorate.replica.standby;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.txn.PartState;
@@ -20,14 +22,16 @@ import java.util.TreeMap;
  *
  * @param sites the sites, from the node's applied state of group 1
  * @param members the members, from the same state
- * @param groups the end of the node's log for each consensus group in the keyspace directory
+ * @param groups the end of the node's log for each consensus group that it holds
  * @param revisions each group's revision at the end of that log; empty below cluster version 9
+ * @param placed the replica sets in the node's directory
  */
 public record NodeReport(
         Sites sites,
         Members members,
         SortedMap<GroupId, Cut> groups,
-        SortedMap<GroupId, Long> revisions) {
+        SortedMap<GroupId, Long> revisions,
+        SortedMap<GroupId, ReplicaSet> placed) {
 
     /**
      * How much of one group's log this node would keep if its standby site became the primary.
@@ -76,5 +80,12 @@ public record NodeReport(
     /** The last index that the node has applied in a group; -1 if it lacks the group. */
     long index(GroupId group) {
         return groups.containsKey(group) ? groups.get(group).index : -1;
+    }
+
+    /** The id of the replica that a group's cut is from. {@code self} is the reporting node. */
+    NodeId replica(NodeId self, GroupId group) {
+        return Optional.ofNullable(placed.get(group))
+                .flatMap(set -> set.replicaOn(self))
+                .orElse(self);
     }
 }

@@ -3,8 +3,10 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.List;
@@ -51,9 +53,12 @@ final class PromotionAcceptor {
         return Math.max(state.epoch(), context.members().epoch());
     }
 
-    /** The epoch that the next promotion will start. */
+    /**
+     * The epoch that the next promotion will start. It also follows a plan that group 1 is stuck
+     * in.
+     */
     long nextEpoch() {
-        return context.first().state().epoch() + 1;
+        return Math.max(context.first().state().epoch(), state.epoch()) + 1;
     }
 
     /**
@@ -61,8 +66,10 @@ final class PromotionAcceptor {
      * take part. Also empty until the node has stored its promise or vote, and has frozen its logs.
      */
     Optional<StandbyMessage.Reply> respond(long nowNanos, StandbyMessage.Request request) {
-        if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isEligible())
-            return Optional.empty();
+        if (request.epoch() != nextEpoch()
+                || mode() == StandbyMessage.Mode.FENCED
+                || state.pending(context.self).isPresent()
+                || !isEligible()) return Optional.empty();
         switch (request) {
             case StandbyMessage.Inspect _ -> {
                 // Do not respond on a full disk. The promotion would go on to freeze the other
@@ -95,15 +102,21 @@ final class PromotionAcceptor {
     }
 
     /**
-     * Whether this node can take part in a site promotion. The node must host all groups, without
-     * corruption or lost entries. It must also have replayed the metadata group's log up to the
-     * newest version of the keyspace directory that it has seen.
+     * Whether this node can take part in a site promotion. The node must host all its groups,
+     * without corruption or lost entries. It must also have replayed the metadata group's log up to
+     * the newest version of the keyspace directory that it has seen.
      */
     private boolean isEligible() {
         Directory directory = context.first().state().directory();
         return directory.version() == context.host.directory().version()
-                && context.groups.keySet().containsAll(StandbyContext.groupsOf(directory))
+                && new Roster(directory, context.self).replicas().stream().allMatch(this::holds)
                 && context.allGroups(group -> group.replica().isIntact());
+    }
+
+    private boolean holds(Roster.Assignment replica) {
+        StandbyContext.Group held = context.groups.get(replica.location().group());
+        return replica.location().ring().isPresent()
+                || (held != null && held.self().equals(replica.id()));
     }
 
     private void vote(long nowNanos, PromotionState.Ballot ballot, PromotionState next) {
@@ -115,7 +128,10 @@ final class PromotionAcceptor {
         KeyValueMachine first = context.first().state();
         SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
         SortedMap<GroupId, Long> revisions = new TreeMap<>();
+        SortedMap<GroupId, ReplicaSet> placed = first.directory().replicaSets();
         for (GroupId group : StandbyContext.groupsOf(first.directory())) {
+            if (placed.containsKey(group) && placed.get(group).replicaOn(context.self).isEmpty())
+                continue;
             KeyValueMachine its = context.groups.get(group).state();
             cuts.put(
                     group,
@@ -124,7 +140,7 @@ final class PromotionAcceptor {
                 revisions.put(group, its.revision());
         }
         Members members = first.members().orElse(context.members());
-        return new NodeReport(first.directory().sites(), members, cuts, revisions);
+        return new NodeReport(first.directory().sites(), members, cuts, revisions, placed);
     }
 
     /** Learns a chosen promotion plan, unless this node joined the cluster after that promotion. */
@@ -152,7 +168,7 @@ final class PromotionAcceptor {
                         && context.groups.values().stream()
                                 .anyMatch(
                                         group ->
-                                                group.engine().members().isOnlyVoter(context.self));
+                                                group.engine().members().isOnlyVoter(group.self()));
         if (mayLead || now.pending(context.self).isPresent()) context.host.restart();
         else set(state);
     }

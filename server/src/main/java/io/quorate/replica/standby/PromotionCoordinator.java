@@ -1,7 +1,6 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.standby.StandbyMessage.Accept;
 import io.quorate.replica.standby.StandbyMessage.Freeze;
@@ -72,7 +71,10 @@ final class PromotionCoordinator {
         this.request = request;
         this.chosen = chosen;
         epoch = acceptor.nextEpoch();
-        asked = context.sites().members(request.site());
+        asked =
+                request.lost().isPresent()
+                        ? new TreeSet<>(List.of(context.self))
+                        : context.sites().members(request.site());
         current = new Inspect(epoch);
         beganNanos = context.host.nowNanos();
     }
@@ -120,7 +122,7 @@ final class PromotionCoordinator {
     private Reports reports() {
         SortedMap<NodeId, NodeReport> byNode = new TreeMap<>();
         replies.forEach((node, reply) -> byNode.put(node, reply.report()));
-        return new Reports(request.site(), byNode);
+        return new Reports(request.site(), request.lost(), byNode);
     }
 
     private void advance(long nowNanos) {
@@ -150,10 +152,16 @@ final class PromotionCoordinator {
     private String whyNoQuorum() {
         var missing = new TreeSet<>(asked);
         missing.removeAll(replies.keySet());
-        String needed = context.self + " and a majority of site " + request.site();
+        String needed =
+                request.lost().isPresent()
+                        ? "a recovery needs all members that are not lost"
+                        : "a promotion needs "
+                                + context.self
+                                + " and a majority of site "
+                                + request.site();
         String absent =
                 "down, corrupt, without disk space or still starting: " + NodeId.join(missing);
-        return "a promotion needs " + needed + ", and these are " + absent;
+        return needed + ", and these are " + absent;
     }
 
     private SortedSet<NodeId> answering() {
@@ -215,24 +223,39 @@ final class PromotionCoordinator {
                 reports.lagMillis(plan),
                 reports.lastRevisions(plan),
                 reports.torn(plan, group -> group.compareTo(last) <= 0),
+                reports.withoutMajority(plan),
                 binding().isPresent());
     }
 
     /**
-     * Whether the promotion may go on. The promotion fails here if its plan would keep only part of
-     * a cross-group transaction. Such a plan passes only if the operator allowed it, or if the site
-     * has already agreed on it.
+     * Whether the promotion may go on. It fails here if its plan would keep only part of a
+     * cross-group transaction, or lose more of a placed group than its lag. Such a plan passes only
+     * if the operator allowed it, or if the site has already agreed on it.
      */
     private boolean isAllowed(PromotionRequest.Result outcome) {
-        if (outcome.torn().isEmpty() || request.allowsTorn() || outcome.wasChosen()) return true;
-        Directory directory = context.host.directory();
-        fail(
-                "the promotion would keep only parts of some transactions across "
-                        + outcome.torn().stream()
-                                .map(group -> StandbyStatus.keyspaceOf(directory, group))
-                                .collect(Collectors.joining(", "))
-                        + ": it needs --allow-torn");
-        return false;
+        if (outcome.wasChosen()) return true;
+        SortedSet<GroupId> atRisk = reports().needingForce(outcome.plan());
+        if (!atRisk.isEmpty() && !request.isForced())
+            fail(
+                    request.lost().isPresent()
+                            ? "only a standby site has replicas of "
+                                    + keyspaces(atRisk)
+                                    + ": promote that site, or use --force"
+                            : "the site lacks a majority of the replicas of "
+                                    + keyspaces(atRisk)
+                                    + ": start their members, or use --force");
+        else if (!outcome.torn().isEmpty() && !request.allowsTorn())
+            fail(
+                    "the promotion would keep only parts of some transactions across "
+                            + keyspaces(outcome.torn())
+                            + ": it needs --allow-torn");
+        return !hasEnded;
+    }
+
+    private String keyspaces(SortedSet<GroupId> groups) {
+        return groups.stream()
+                .map(group -> StandbyStatus.keyspaceOf(context.host.directory(), group))
+                .collect(Collectors.joining(", "));
     }
 
     private void propose(long nowNanos) {

@@ -1,19 +1,30 @@
 package io.quorate.replica.standby;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * An operator's request to promote a standby site to primary.
+ * An operator's request to promote a standby site to primary. A recovery from lost majorities is
+ * the promotion of the members that are left.
  *
+ * @param lost present for a recovery. All other members of the site must take part
  * @param allowsTorn whether cross-group transactions may survive only in part
+ * @param isForced whether placed groups may lose what members outside the plan have of them
  * @param isDryRun whether to only report what a promotion would lose
  */
 public record PromotionRequest(
-        String site, boolean allowsTorn, boolean isDryRun, Callback callback) {
+        String site,
+        Optional<SortedSet<NodeId>> lost,
+        boolean allowsTorn,
+        boolean isForced,
+        boolean isDryRun,
+        Callback callback) {
 
     /** Receives the promotion's result. Exactly one method is called, on the event loop. */
     public interface Callback {
@@ -35,6 +46,8 @@ public record PromotionRequest(
      * @param lagMillis each group's replication lag; older writes are kept. Empty if unknown
      * @param lastRevisions for each group, the last revision that is kept; absent if unknown
      * @param torn the groups affected by cross-group transactions that survive only in part
+     * @param withoutMajority the placed groups of which at most half of the site's replicas take
+     *     part. Those of which the plan has no data are lost
      * @param wasChosen whether an earlier promotion request had already chosen {@code plan}
      */
     public record Result(
@@ -42,5 +55,12 @@ public record PromotionRequest(
             SortedMap<GroupId, Optional<Long>> lagMillis,
             SortedMap<GroupId, Long> lastRevisions,
             SortedSet<GroupId> torn,
-            boolean wasChosen) {}
+            SortedSet<GroupId> withoutMajority,
+            boolean wasChosen) {
+
+        static Result ofCompleted(PromotionPlan plan) {
+            return new Result(
+                    plan, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), true);
+        }
+    }
 }

@@ -5,6 +5,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.placement.Sites;
+import io.quorate.replica.api.AddressedMessage;
 import io.quorate.replica.snapshot.SnapshotMessage;
 
 import java.util.ArrayList;
@@ -130,19 +131,23 @@ final class RelayRouter {
 
     /** Sends a message of a consensus group by the best path. */
     void send(GroupId group, NodeId to, PeerMessage message) {
+        AddressedMessage addressed = AddressedMessage.of(message);
         if (!isFar(to)
-                || message instanceof SnapshotMessage
+                || addressed.message() instanceof SnapshotMessage
                 || !context.groups.containsKey(group)) {
             context.host.send(group, to, message);
             return;
         }
-        Members members = context.groups.get(group).engine().members();
+        StandbyContext.Group own = context.groups.get(group);
+        Members members = own.engine().members();
+        NodeId receiver = to.replica(addressed.to());
         NodeId relay = relays.get(sites.of(to));
-        if (members.staysLearner(context.self)) {
+        if (members.staysLearner(own.self())) {
             respond(group, to, message);
-        } else if (members.staysLearner(to) && relay != null && isUsable(relay, to)) {
+        } else if (members.staysLearner(receiver) && relay != null && isUsable(relay, to)) {
             unconfirmedNanos.putIfAbsent(to, context.host.nowNanos());
-            toRelays.computeIfAbsent(relay, _ -> new Batch()).share(group, to, message);
+            toRelays.computeIfAbsent(relay, _ -> new Batch())
+                    .share(group, receiver, addressed.sentTo(0));
         } else {
             context.host.send(group, to, message);
         }
@@ -185,7 +190,7 @@ final class RelayRouter {
         for (Relayed.Item item : relayed.items()) {
             for (NodeId receiver : item.receivers())
                 byReceiver
-                        .computeIfAbsent(receiver, _ -> new ArrayList<>())
+                        .computeIfAbsent(receiver.node(), _ -> new ArrayList<>())
                         .add(new Relayed.Item(item.group(), List.of(receiver), item.message()));
         }
         List<Relayed.Item> own = byReceiver.getOrDefault(context.self, List.of());

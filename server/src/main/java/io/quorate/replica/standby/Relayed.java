@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record Relayed(NodeId origin, List<Item> items) implements PeerMessage {
 
-    /** One message, and all nodes that are to get it. */
+    /** One message, and all replicas that are to get it. The message lacks their numbers. */
     public record Item(GroupId group, List<NodeId> receivers, PeerMessage message) {}
 
     @Override

@@ -3,11 +3,14 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.state.txn.TxnTable;
 
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,8 +20,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The reports from the nodes of one site, and the promotion plan derived from them. */
-record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
+/**
+ * The reports from the nodes of one site, and the promotion plan derived from them.
+ *
+ * @param lost as in {@link PromotionRequest}
+ */
+record Reports(
+        String site, Optional<SortedSet<NodeId>> lost, SortedMap<NodeId, NodeReport> byNode) {
 
     /**
      * The report of the node with the highest applied index in the metadata group. That group's log
@@ -28,24 +36,35 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return byNode.get(longest(GroupId.FIRST, byNode.keySet()));
     }
 
-    private NodeId longest(GroupId group, Collection<NodeId> nodes) {
+    private NodeId longest(GroupId group, Collection<NodeId> replicas) {
         return Collections.max(
-                nodes, Comparator.comparingLong(node -> byNode.get(node).index(group)));
+                replicas, Comparator.comparingLong(id -> byNode.get(id.node()).index(group)));
+    }
+
+    /** Whether a node is in the site. A recovery also counts those whose site is not recorded. */
+    private boolean isInSite(NodeId node) {
+        String recorded = newest().sites().of(node);
+        return recorded.isEmpty() ? lost.isPresent() : recorded.equals(site);
     }
 
     /** The members of the site to promote, according to the newest of the nodes' reports. */
     SortedSet<NodeId> electorate() {
-        return byNode.isEmpty() ? new TreeSet<>() : newest().sites().members(site);
+        if (byNode.isEmpty()) return new TreeSet<>();
+        if (lost.isEmpty()) return newest().sites().members(site);
+        var left = new TreeSet<>(newest().members().ids());
+        left.removeIf(node -> !isInSite(node) || lost.get().contains(node));
+        return left;
     }
 
     /**
      * Whether a majority of the site has reported. Any two such majorities intersect, because a
-     * site changes by one node at a time.
+     * site changes by one node at a time. A recovery needs all members that are not lost.
      */
     boolean isQuorum() {
-        return !byNode.isEmpty()
-                && newest().sites().isMajority(site, byNode::containsKey)
-                && !voters().isEmpty();
+        if (byNode.isEmpty() || voters().isEmpty()) return false;
+        return lost.isPresent()
+                ? byNode.keySet().containsAll(electorate())
+                : newest().sites().isMajority(site, byNode::containsKey);
     }
 
     /** The voters after the promotion: the site's current members that have sent a report. */
@@ -56,16 +75,89 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return voters;
     }
 
-    /** Builds the plan, in which each group continues from the voter with the longest log. */
+    /** Builds the plan, in which each group continues from the replica with the longest log. */
     PromotionPlan plan(long epoch) {
         SortedSet<NodeId> voters = voters();
         NodeReport first = byNode.get(longest(GroupId.FIRST, voters));
         SortedMap<GroupId, PromotionPlan.Source> sources = new TreeMap<>();
         for (GroupId group : first.groups().keySet()) {
-            NodeId node = longest(group, voters);
-            sources.put(group, new PromotionPlan.Source(node, byNode.get(node).index(group)));
+            if (!first.placed().containsKey(group))
+                sources.put(group, source(group, voters, Optional.empty()));
         }
+        first.placed()
+                .forEach(
+                        (group, set) ->
+                                set.promoted(voters)
+                                        .flatMap(left -> source(group, set, left, epoch))
+                                        .ifPresent(source -> sources.put(group, source)));
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
+    }
+
+    /**
+     * The source of a placed group; empty if no node has opened one of the replicas that are left.
+     */
+    private Optional<PromotionPlan.Source> source(
+            GroupId group, ReplicaSet before, ReplicaSet left, long epoch) {
+        List<NodeId> open =
+                left.replicas().stream()
+                        .filter(replica -> cut(replica, group).isPresent())
+                        .toList();
+        if (open.isEmpty()) return Optional.empty();
+        SortedSet<NodeId> gone = before.holders();
+        gone.removeAll(left.replicas());
+        var members =
+                new Members(
+                        Members.Phase.SETTLED,
+                        Members.withoutAddresses(left.replicas(), List.of()).members(),
+                        List.copyOf(gone),
+                        Members.MAJORITY,
+                        left.switchovers(),
+                        epoch);
+        return Optional.of(source(group, open, Optional.of(members)));
+    }
+
+    private PromotionPlan.Source source(
+            GroupId group, Collection<NodeId> replicas, Optional<Members> placed) {
+        NodeId replica = longest(group, replicas);
+        return new PromotionPlan.Source(replica, byNode.get(replica.node()).index(group), placed);
+    }
+
+    /** The placed groups in which a plan does not rest on a majority of the site's replicas. */
+    SortedSet<GroupId> withoutMajority(PromotionPlan plan) {
+        var groups = new TreeSet<GroupId>();
+        newest().placed()
+                .forEach(
+                        (group, set) -> {
+                            List<NodeId> here =
+                                    set.replicas().stream()
+                                            .filter(replica -> isInSite(replica.node()))
+                                            .toList();
+                            long frozen =
+                                    here.stream()
+                                            .filter(
+                                                    replica ->
+                                                            plan.includes(replica.node())
+                                                                    && cut(replica, group)
+                                                                            .isPresent())
+                                            .count();
+                            if (2 * frozen <= here.size()) groups.add(group);
+                        });
+        return groups;
+    }
+
+    /**
+     * The groups that a plan may not treat so unless it is forced. For a recovery, these are only
+     * the groups that it would lose although another site has replicas of them.
+     */
+    SortedSet<GroupId> needingForce(PromotionPlan plan) {
+        SortedSet<GroupId> groups = withoutMajority(plan);
+        if (lost.isPresent())
+            groups.removeIf(
+                    group ->
+                            plan.hasDataOf(group)
+                                    || newest().placed().get(group).nodes().stream()
+                                            .allMatch(this::isInSite));
+        return groups;
     }
 
     /** How many milliseconds of each group's writes this promotion may lose; empty if unknown. */
@@ -73,7 +165,8 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
             Stream<NodeReport.Cut> cuts =
-                    plan.members().ids().stream().flatMap(node -> cut(node, group).stream());
+                    plan.membersOf(group).ids().stream()
+                            .flatMap(replica -> cut(replica, group).stream());
             lags.put(group, cuts.flatMap(cut -> cut.lagMillis().stream()).min(Long::compare));
         }
         return lags;
@@ -87,15 +180,18 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
         SortedMap<GroupId, Long> last = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
-            NodeReport source = byNode.get(plan.sources().get(group).node());
+            NodeReport source = byNode.get(plan.sources().get(group).replica().node());
             if (source != null && source.revisions().containsKey(group))
                 last.put(group, source.revisions().get(group));
         }
         return last;
     }
 
-    private Optional<NodeReport.Cut> cut(NodeId node, GroupId group) {
-        return Optional.ofNullable(byNode.get(node)).map(report -> report.groups().get(group));
+    /** A replica's cut. A node with an older directory may have another replica of the group. */
+    private Optional<NodeReport.Cut> cut(NodeId replica, GroupId group) {
+        return Optional.ofNullable(byNode.get(replica.node()))
+                .filter(report -> report.replica(replica.node(), group).equals(replica))
+                .map(report -> report.groups().get(group));
     }
 
     /**
@@ -109,7 +205,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     SortedSet<GroupId> torn(PromotionPlan plan, Predicate<GroupId> hasEnded) {
         SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
         for (GroupId group : plan.sources().keySet())
-            cut(plan.sources().get(group).node(), group).ifPresent(its -> cuts.put(group, its));
+            cut(plan.sources().get(group).replica(), group).ifPresent(its -> cuts.put(group, its));
         Set<TxnId> committed = new TreeSet<>();
         cuts.values().forEach(cut -> committed.addAll(cut.committed()));
         SortedMap<GroupId, SortedMap<GroupId, Long>> sums = new TreeMap<>();

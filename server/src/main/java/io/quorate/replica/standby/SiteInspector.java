@@ -6,6 +6,8 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Placement;
+import io.quorate.core.placement.ReplicaSet;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,17 +37,29 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
                 directory.sites().names().stream().map(this::describe).toList(),
                 directory.sites().timeoutNanos(),
                 fence,
-                cluster.switchovers() > 0 && !context.allGroups(this::hasSwitched),
+                cluster.switchovers() > 0
+                        && !(context.allGroups(this::hasSwitched)
+                                && context.allPlaced(this::hasSwitched)),
                 context.allGroups(this::isLed),
                 rings,
                 moving);
     }
 
     private boolean hasSwitched(StandbyContext.Group group) {
+        if (context.host.directory().replicasOf(group.id()).isPresent()) return true;
         Members its = group.engine().members();
         return its.switchovers() == context.members().switchovers()
                 && its.voters().equals(context.members().nextVoters())
                 && !its.isJoint();
+    }
+
+    /** Whether a placed group votes only in sites that vote in group 1, or is lost. */
+    private boolean hasSwitched(GroupId group, ReplicaSet set) {
+        List<String> primary =
+                context.members().nextVoters().stream().map(context.sites()::of).toList();
+        return context.host.reports().voters(group, set).stream()
+                .filter(context.sites().byNode()::containsKey)
+                .allMatch(node -> primary.contains(context.sites().of(node)));
     }
 
     private boolean isLed(StandbyContext.Group group) {
@@ -80,10 +94,28 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
     }
 
     /** The members of a site, without those that are being removed. */
-    SortedSet<NodeId> members(String site) {
+    private SortedSet<NodeId> members(String site) {
         SortedSet<NodeId> members = context.sites().members(site);
         members.retainAll(context.members().target().ids());
         return members;
+    }
+
+    /**
+     * The voters of group 1 after a switchover to a site. These are all its members. With placed
+     * groups, a large site has only some, spread over the zones.
+     */
+    SortedSet<NodeId> voters(String site) {
+        SortedSet<NodeId> members = members(site);
+        Directory directory = context.host.directory();
+        if (!directory.usesPlacement()) return members;
+        SortedSet<NodeId> now = context.members().nextVoters();
+        var voters = new TreeSet<>(members);
+        voters.retainAll(now);
+        if (voters.equals(now)) return voters;
+        int count = directory.placement().votersAmong(members.size(), now.size());
+        members.removeAll(voters);
+        voters.addAll(new Placement(directory.zones(), 0).add(count, voters, members));
+        return voters;
     }
 
     /** Why a switchover to a site is unsafe now, as a message; empty if it is safe. */
@@ -100,18 +132,17 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         if (members.isEmpty())
             return context.whyNoSite(site)
                     .or(() -> Optional.of("site " + site + " has no members left"));
-        return whyLagging(members).or(() -> whyTooSmall(site, members.size()));
+        return whyLagging(site).or(() -> whyTooSmall(site, members.size()));
     }
 
-    private Optional<String> whyLagging(SortedSet<NodeId> members) {
+    private Optional<String> whyLagging(String site) {
         long now = context.host.nowNanos();
         long lagMillisMax = LAG_PERIODS_MAX * context.config.periodNanos() / 1_000_000;
-        for (StandbyContext.Group group : context.groups.values()) {
-            for (NodeId node : members) {
-                if (group.engine().members().voters().contains(node)) continue;
-                Optional<Long> lag = monitor.lagMillis(now, node, group.id());
+        for (GroupId group : StandbyContext.groupsOf(context.host.directory())) {
+            for (NodeId node : learners(site, group)) {
+                Optional<Long> lag = monitor.lagMillis(now, node, group);
                 if (lag.filter(millis -> millis <= lagMillisMax).isPresent()) continue;
-                String keyspace = StandbyStatus.keyspaceOf(context.host.directory(), group.id());
+                String keyspace = StandbyStatus.keyspaceOf(context.host.directory(), group);
                 String time = lag.map(millis -> millis / 1_000 + " s").orElse("an unknown time");
                 String why = node + " lags in keyspace " + keyspace + " by " + time;
                 return Optional.of(why + ": wait until it has caught up");
@@ -120,15 +151,43 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         return Optional.empty();
     }
 
+    /** The members of a site whose replicas of a group have no vote. */
+    private SortedSet<NodeId> learners(String site, GroupId group) {
+        SortedSet<NodeId> nodes = members(site);
+        Optional<ReplicaSet> placed = context.host.directory().replicasOf(group);
+        if (placed.isPresent()) nodes.retainAll(NodeId.nodesOf(placed.get().learners()));
+        else if (context.groups.containsKey(group))
+            nodes.removeAll(context.groups.get(group).engine().members().voters());
+        return nodes;
+    }
+
     private Optional<String> whyTooSmall(String site, int size) {
         for (KeyspaceLocation location : context.host.directory().locations()) {
-            if (location.ring().isEmpty()) continue;
-            Ring ring = location.ring().get();
-            int copies = ring.target().map(Ring.Target::settings).orElse(ring.settings()).copies();
-            if (copies <= size) continue;
+            int copies =
+                    location.ring()
+                            .map(
+                                    ring ->
+                                            ring.target()
+                                                    .map(Ring.Target::settings)
+                                                    .orElse(ring.settings())
+                                                    .copies())
+                            .or(() -> location.placed().map(ReplicaSet::copies))
+                            .orElse(0);
             String needs = "keyspace " + location.keyspace().name() + " has " + copies + " copies";
-            String why = needs + ", and site " + site + " lacks members for them";
-            return Optional.of(why + ": add some, or alter the keyspace");
+            if (copies > size) {
+                String remedy =
+                        location.ring().isPresent() ? "alter the keyspace" : "lower its copies";
+                return Optional.of(
+                        needs
+                                + ", and site "
+                                + site
+                                + " lacks members for them: add some, or "
+                                + remedy);
+            }
+            if (location.placed().isPresent()
+                    && context.holders(site, location.group()).size() < copies)
+                return Optional.of(
+                        needs + ", and site " + site + " lacks some: see 'kvctl placement'");
         }
         return Optional.empty();
     }

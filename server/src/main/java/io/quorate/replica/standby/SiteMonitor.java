@@ -101,7 +101,12 @@ final class SiteMonitor {
         SortedMap<GroupId, Long> lags = peer.last.lagMillis();
         lags.forEach(
                 (group, lag) -> peer.asOfNanos.put(group, echoedNanos - lag * NANOS_PER_MILLI));
-        peer.asOfNanos.keySet().retainAll(context.groups.keySet());
+        peer.asOfNanos
+                .keySet()
+                .removeIf(
+                        group ->
+                                !context.groups.containsKey(group)
+                                        && context.host.directory().replicasOf(group).isEmpty());
     }
 
     /** Forgets the peers that are down and not in the given set. */
@@ -129,7 +134,7 @@ final class SiteMonitor {
         Sites sites = context.sites();
         if (sites.timeoutNanos() == 0 || !sites.areSeveral()) return Optional.empty();
         return sites.names().stream()
-                .map(site -> new Lease(site, ofMajority(sites, site, this::leaseEndNanos)))
+                .map(site -> new Lease(site, ofMajority(sites.members(site), this::leaseEndNanos)))
                 .min(Comparator.comparingLong(Lease::endNanos));
     }
 
@@ -138,10 +143,10 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /** Given a time for each member of a site, the latest time that a majority has reached. */
-    private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
-        long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
-        return times[times.length - sites.majority(site)];
+    /** Given a time for each of some nodes, the latest time that a majority has reached. */
+    private static long ofMajority(Set<NodeId> nodes, ToLongFunction<NodeId> time) {
+        long[] times = nodes.stream().mapToLong(time).sorted().toArray();
+        return times.length == 0 ? Long.MIN_VALUE : times[(times.length - 1) / 2];
     }
 
     /**
@@ -159,11 +164,11 @@ final class SiteMonitor {
 
     /**
      * A site's replication lag in a group, in milliseconds; empty if unknown. A majority of the
-     * site's nodes has every write that is older than this lag.
+     * site's replicas has every write that is older than this lag.
      */
     Optional<Long> lagMillis(long nowNanos, String site, GroupId group) {
         return lagMillis(
-                nowNanos, ofMajority(context.sites(), site, node -> asOfNanos(node, group)));
+                nowNanos, ofMajority(context.holders(site, group), node -> asOfNanos(node, group)));
     }
 
     private static Optional<Long> lagMillis(long nowNanos, long asOfNanos) {

@@ -50,9 +50,8 @@ final class SiteRecorder {
             context.siteOf(member).ifPresent(site -> wanted.put(member, site));
         Sites now = first.state().directory().sites();
         long timeoutNanos = context.config.timeoutNanos().orElse(now.timeoutNanos());
-        boolean hasOneSiteOnly = first.state().directory().usesPlacement();
+
         now.next(wanted, timeoutNanos, node -> monitor.hasStored(node, now.version()))
-                .filter(next -> !hasOneSiteOnly || !next.areSeveral())
                 .ifPresent(this::propose);
     }
 

@@ -7,6 +7,7 @@ import io.quorate.core.command.TxnCodec;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -116,9 +117,10 @@ public final class StandbyCodec {
         write(to, it.isFinal());
         write(to.list(it.answering(), to::node), it.isBusy());
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
+        if (!it.report().placed().isEmpty()) write(to, it.report().placed(), set -> set.write(to));
     }
 
-    /** Decodes a reply. Below cluster version 9, a reply lacks its last field, the revisions. */
+    /** Decodes a reply. Below cluster version 9, a reply ends before the revisions. */
     private static StandbyMessage.Reply reply(RowReader from) {
         long epoch = from.varint();
         PromotionState state = state(from);
@@ -130,7 +132,9 @@ public final class StandbyCodec {
         boolean isBusy = flag(from);
         SortedMap<GroupId, Long> revisions =
                 from.isAtEnd() ? new TreeMap<>() : byGroup(from, from::varint);
-        var report = new NodeReport(sites, members, cuts, revisions);
+        SortedMap<GroupId, ReplicaSet> placed =
+                from.isAtEnd() ? new TreeMap<>() : byGroup(from, () -> ReplicaSet.read(from));
+        var report = new NodeReport(sites, members, cuts, revisions, placed);
         return new StandbyMessage.Reply(epoch, state, report, isFinal, answering, isBusy);
     }
 
@@ -192,14 +196,27 @@ public final class StandbyCodec {
 
     private static void write(RowWriter to, PromotionPlan plan) {
         to.text(plan.site()).sized(plan.members().encode());
-        write(to, plan.sources(), source -> to.node(source.node()).varint(source.index()));
+        write(to, plan.sources(), source -> write(to, source));
+    }
+
+    /** The source of a placed group begins with an empty text, which is no replica's id. */
+    private static void write(RowWriter to, PromotionPlan.Source source) {
+        source.placed().ifPresent(members -> to.text("").sized(members.encode()));
+        to.node(source.replica()).varint(source.index());
+    }
+
+    private static PromotionPlan.Source source(RowReader from) {
+        String first = from.text();
+        if (first.isEmpty()) {
+            Members placed = members(from);
+            return new PromotionPlan.Source(from.node(), from.varint(), Optional.of(placed));
+        }
+        if (!NodeId.isValid(first)) throw from.malformed("has an invalid id");
+        return new PromotionPlan.Source(new NodeId(first), from.varint(), Optional.empty());
     }
 
     private static PromotionPlan plan(RowReader from) {
-        return new PromotionPlan(
-                from.text(),
-                members(from),
-                byGroup(from, () -> new PromotionPlan.Source(from.node(), from.varint())));
+        return new PromotionPlan(from.text(), members(from), byGroup(from, () -> source(from)));
     }
 
     private static Members members(RowReader from) {

@@ -3,10 +3,10 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
-import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.GroupReplica;
@@ -18,24 +18,27 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What the parts of the {@link StandbyDriver} share: the node, and its consensus groups. */
 final class StandbyContext {
 
-    /** This node's replica of one group. */
+    /** This node's replica of one group. {@code self} is its id there. */
     record Group(
             GroupId id,
+            NodeId self,
             EngineView engine,
             KeyValueMachine state,
             GroupReplica replica,
             LagProbe lag) {
 
-        /** The current voters, plus the voters after any membership change in progress. */
+        /** The nodes of the voters before and after any membership change in progress. */
         Stream<NodeId> voters() {
             Members members = engine.members();
-            return Stream.concat(members.voters().stream(), members.nextVoters().stream());
+            return Stream.concat(members.voters().stream(), members.nextVoters().stream())
+                    .map(NodeId::node);
         }
     }
 
@@ -52,6 +55,11 @@ final class StandbyContext {
 
     boolean allGroups(Predicate<Group> holds) {
         return groups.values().stream().allMatch(holds);
+    }
+
+    boolean allPlaced(BiPredicate<GroupId, ReplicaSet> holds) {
+        return host.directory().replicaSets().entrySet().stream()
+                .allMatch(its -> holds.test(its.getKey(), its.getValue()));
     }
 
     Group first() {
@@ -76,6 +84,15 @@ final class StandbyContext {
         return all;
     }
 
+    /** The nodes of a site that hold a group, without one that a move is filling. */
+    SortedSet<NodeId> holders(String site, GroupId group) {
+        SortedSet<NodeId> nodes = sites().members(site);
+        host.directory()
+                .replicasOf(group)
+                .ifPresent(set -> nodes.retainAll(NodeId.nodesOf(set.replicas())));
+        return nodes;
+    }
+
     /** The site that a node has announced, or else the one recorded for it. */
     Optional<String> siteOf(NodeId node) {
         if (node.equals(self)) return Optional.of(config.site());
@@ -91,6 +108,9 @@ final class StandbyContext {
     SortedSet<NodeId> votersOutside(String site) {
         var voters = new TreeSet<NodeId>();
         groups.values().forEach(group -> group.voters().forEach(voters::add));
+        host.directory()
+                .replicaSets()
+                .forEach((group, set) -> voters.addAll(host.reports().voters(group, set)));
         voters.removeIf(voter -> sites().of(voter).equals(site) || isIn(site, voter));
         return voters;
     }
@@ -98,7 +118,7 @@ final class StandbyContext {
     /** An error message if no site has this name; otherwise empty. */
     Optional<String> whyNoSite(String site) {
         SortedSet<String> names = sites().names();
-        if (host.directory().usesPlacement()) return Optional.of(PlacementRules.ONE_SITE_ONLY);
+
         if (names.contains(site)) return Optional.empty();
         if (names.isEmpty())
             return Optional.of("the cluster has no sites: start its members with --site");

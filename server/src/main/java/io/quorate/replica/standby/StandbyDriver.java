@@ -8,6 +8,7 @@ import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.AddressedMessage;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
@@ -73,12 +74,18 @@ public final class StandbyDriver {
         expired = site;
     }
 
-    /** Registers a consensus group. Register the metadata group before the scheduler first runs. */
+    /**
+     * Registers a group's replica with its id. Register group 1 before the scheduler first runs.
+     */
     public void register(
-            GroupId group, EngineView engine, KeyValueMachine state, GroupReplica replica) {
+            GroupId group,
+            NodeId id,
+            EngineView engine,
+            KeyValueMachine state,
+            GroupReplica replica) {
         context.groups.put(
                 group,
-                new StandbyContext.Group(group, engine, state, replica, new LagProbe(replica)));
+                new StandbyContext.Group(group, id, engine, state, replica, new LagProbe(replica)));
         updateSite(host.nowNanos());
     }
 
@@ -120,7 +127,13 @@ public final class StandbyDriver {
         return switch (acceptor.mode()) {
             case ACTIVE -> Optional.empty();
             case FROZEN ->
-                    Optional.of("is frozen until 'kvctl standby promote " + name + "' is complete");
+                    Optional.of(
+                            "is frozen until 'kvctl standby promote "
+                                    + name
+                                    + (host.directory().usesPlacement()
+                                            ? "' or 'kvctl placement recover"
+                                            : "")
+                                    + "' is complete");
             case FENCED ->
                     acceptor.state().plan().map(it -> "is fenced, because " + it.whyFenced());
         };
@@ -135,11 +148,12 @@ public final class StandbyDriver {
     }
 
     /**
-     * Whether this node may have missed a site promotion: the cluster has several sites, and the
-     * given epoch is newer than this node's.
+     * Whether this node may have missed a site promotion: the cluster has several sites or placed
+     * groups, and the given epoch is newer than this node's.
      */
     public boolean isBefore(long epoch) {
-        return epoch > context.first().state().epoch() && context.sites().areSeveral();
+        return epoch > context.first().state().epoch()
+                && (context.sites().areSeveral() || host.directory().usesPlacement());
     }
 
     /**
@@ -158,7 +172,9 @@ public final class StandbyDriver {
 
     /** When {@link #run} is due, unless something arrives before. */
     public long wakeNanos() {
-        return areSitesUsed ? Math.min(tickNanos, router.wakeNanos()) : Long.MAX_VALUE;
+        return areSitesUsed || promotion.isPresent()
+                ? Math.min(tickNanos, router.wakeNanos())
+                : Long.MAX_VALUE;
     }
 
     private void tick(long nowNanos) {
@@ -247,8 +263,11 @@ public final class StandbyDriver {
     private void receive(NodeId from, Relayed relayed, Mailboxes replicas) {
         NodeId origin = relayed.origin();
         if (!host.connected().contains(origin) || !listensTo(origin)) return;
-        for (Relayed.Item item : router.receive(from, relayed))
-            replicas.post(item.group(), new ReplicaInput.FromPeer(origin, item.message()));
+        for (Relayed.Item item : router.receive(from, relayed)) {
+            int number = item.receivers().getFirst().replicaNumber();
+            PeerMessage message = AddressedMessage.of(item.message()).sentTo(number);
+            replicas.post(item.group(), new ReplicaInput.FromPeer(origin, message));
+        }
     }
 
     private void receive(NodeId from, StandbyMessage message) {
@@ -280,6 +299,16 @@ public final class StandbyDriver {
                 : Optional.empty();
     }
 
+    /** Whether a peer is in another site. */
+    public boolean isFar(NodeId peer) {
+        return site.far().containsKey(peer);
+    }
+
+    /** The name of this node's site. */
+    public String siteName() {
+        return context.config.site();
+    }
+
     public StandbyStatus status() {
         return context.groups.isEmpty()
                 ? StandbyStatus.NONE
@@ -295,7 +324,7 @@ public final class StandbyDriver {
      */
     public void switchOver(String to, Consumer<String> refused, ChangeCallback callback) {
         EngineView first = context.first().engine();
-        SortedSet<NodeId> voters = inspector.members(to);
+        SortedSet<NodeId> voters = inspector.voters(to);
         Optional<String> why = inspector.whyNoSwitchover(to);
         if (!first.leads()) {
             callback.failed(new Failure.NotLeader(first.leader()));
@@ -312,18 +341,14 @@ public final class StandbyDriver {
         }
     }
 
-    /** Begins to promote this node's site. */
+    /** Begins to promote this node's site, or what is left of it. */
     public void promote(PromotionRequest request) {
-        Optional<PromotionPlan> done =
-                acceptor.state().plan().filter(plan -> hasPromoted(plan, request.site()));
-        if (done.isPresent()) {
-            var result =
-                    new PromotionRequest.Result(
-                            done.get(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), true);
-            request.callback().done(result);
+        var check = new PromotionPreconditions(context, acceptor, request);
+        if (check.completed().isPresent()) {
+            request.callback().done(PromotionRequest.Result.ofCompleted(check.completed().get()));
             return;
         }
-        Optional<String> why = whyNoPromotion(request.site());
+        Optional<String> why = whyExcluded().or(check::whyNot).or(this::whyBusy);
         if (why.isPresent()) {
             request.callback().failed(why.get(), false);
             return;
@@ -333,25 +358,12 @@ public final class StandbyDriver {
         tickNanos = Long.MIN_VALUE;
     }
 
-    /** Whether an agreed promotion plan has already made this node's site the primary site. */
-    private boolean hasPromoted(PromotionPlan plan, String name) {
-        if (!plan.includes(context.self) || !plan.site().equals(name)) return false;
-        return plan.epoch() >= acceptor.nextEpoch()
-                || context.votersOutside(name).stream().allMatch(plan.members()::isRemoved);
+    private Optional<String> whyExcluded() {
+        boolean isFenced = acceptor.mode() == StandbyMessage.Mode.FENCED;
+        return (isFenced ? isolation() : removal()).map(why -> context.self + " " + why);
     }
 
-    private Optional<String> whyNoPromotion(String name) {
-        if (acceptor.mode() == StandbyMessage.Mode.FENCED)
-            return isolation().map(why -> context.self + " " + why);
-        if (removal().isPresent()) return removal().map(why -> context.self + " " + why);
-        SortedSet<NodeId> members = context.sites().members(name);
-        if (members.isEmpty()) return context.whyNoSite(name);
-        if (!members.contains(context.self)) {
-            String others = NodeId.join(members);
-            return Optional.of(context.self + " is not in site " + name + ": ask one of " + others);
-        }
-        if (isActive && context.votersOutside(name).isEmpty())
-            return Optional.of("site " + name + " is the primary site already");
+    private Optional<String> whyBusy() {
         return promotion
                 .filter(its -> !its.hasEnded())
                 .map(_ -> "another promotion is under way, which " + context.self + " leads");

@@ -5,6 +5,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.placement.NodeReports;
 
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,9 @@ public interface StandbyHost {
 
     /** The keyspace directory that is on this node's disk. */
     Directory storedDirectory();
+
+    /** What the nodes have reported about placed groups. */
+    NodeReports reports();
 
     /** The sites that peers have announced in their handshakes. */
     Map<NodeId, String> announcedSites();

@@ -119,7 +119,9 @@ public sealed interface StandbyMessage extends PeerMessage {
 
         @Override
         public int bytes() {
-            return 512 + report.groups().values().stream().mapToInt(NodeReport.Cut::bytes).sum();
+            return 512
+                    + 64 * report.placed().size()
+                    + report.groups().values().stream().mapToInt(NodeReport.Cut::bytes).sum();
         }
     }
 }

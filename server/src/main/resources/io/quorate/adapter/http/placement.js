@@ -4,10 +4,11 @@ import {byId, cell, rowOf} from "./text.js";
 
 const mebibytes = bytes => `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 
-function role({replicas, leader, move}, id) {
+function role({replicas, learners, leader, move}, id) {
   if (move?.to === id) return "joining";
   if (!replicas.split(",").includes(id)) return "";
-  return (leader === id ? "leader" : "replica") + (move?.from === id ? ", leaving" : "");
+  const follower = learners.split(",").includes(id) ? "learner" : "replica";
+  return (leader === id ? "leader" : follower) + (move?.from === id ? ", leaving" : "");
 }
 
 function note({move, obstacle, bytes}) {

@@ -68,7 +68,7 @@ class ResourceBudgetsTest {
 
         long responses =
                 CallMemory.bufferBytesMax(memory.directLimit()) * 3 / 2; // with early requests
-        long links = 4 * GrpcPeers.LINK_BYTES_MAX;
+        long links = GrpcPeers.LINK_BYTES_MAX;
         long journal = 2L * NodeStorage.BATCH_BYTES_MAX;
         long chunks = (long) STORES * SnapshotLimits.defaults().chunkBytes();
         assertTrue(responses + links + journal + chunks <= memory.directLimit());

@@ -74,7 +74,8 @@ final class DirectoryTest {
                                 Zones.NONE,
                                 Sites.NONE,
                                 PlacementSettings.NONE)
-                        .isFull());
+                        .limitFor(new Route.InGroup(EngineKind.RAFT, Members.NONE))
+                        .isPresent());
     }
 
     /** Releases without zones must be able to read it. */

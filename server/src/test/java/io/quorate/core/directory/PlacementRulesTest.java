@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** A move in group 1's directory, and what the nodes and the group's leader make of it. */
@@ -56,7 +57,7 @@ final class PlacementRulesTest {
                             KeyspaceLimits.NONE,
                             new Usage(0, 0),
                             Keyspace.Stage.LIVE),
-                    Route.InGroup.placedOn(EngineKind.RAFT, 3, List.of(N1, N2, N3)));
+                    Route.InGroup.placedOn(EngineKind.RAFT, 3, List.of(N1, N2, N3), List.of()));
 
     private static Members voters(List<NodeId> removed, NodeId... ids) {
         var voter = Member.Suffrage.VOTER;
@@ -90,6 +91,19 @@ final class PlacementRulesTest {
 
     private ReplicaSet set() {
         return directory.replicasOf(GROUP).orElseThrow();
+    }
+
+    private Progress progress(Members group) {
+        return ReplicaSetSync.progress(set(), group, _ -> true);
+    }
+
+    private List<MembershipChange> steps(Members group) {
+        return ReplicaSetSync.steps(group, set(), _ -> true);
+    }
+
+    private static BeginMove standbyOn(long after, NodeId node) {
+        return new BeginMove(
+                GROUP, after, Optional.empty(), Optional.of(node), ReplicaMove.Reason.STANDBY);
     }
 
     private GroupId logOn(NodeId node) {
@@ -146,23 +160,66 @@ final class PlacementRulesTest {
     void aLeaderWithAnOldDirectoryDoesNotBeginAnUndoneMoveAgain() {
         apply(move(0, N1, N4));
         Members undone = voters(List.of(N4.replica(1)), N1, N2, N3);
-        assertEquals(Progress.UNDONE, ReplicaSetSync.progress(set().move().orElseThrow(), undone));
-        assertEquals(List.of(), ReplicaSetSync.steps(undone, set()));
+        assertEquals(Progress.UNDONE, progress(undone));
+        assertEquals(List.of(), steps(undone));
     }
 
     @Test
     void aCancelledMoveThatHasNotBegunEndsOnlyWhenItsIdIsUsedUp() {
         apply(move(0, N1, N4), new CancelMove(GROUP, 1));
         Members before = voters(List.of(), N1, N2, N3);
-        assertEquals(Progress.WAITING, ReplicaSetSync.progress(set().move().orElseThrow(), before));
+        assertEquals(Progress.WAITING, progress(before));
         assertEquals(
                 List.of(new MembershipChange.AddLearners(new TreeMap<>(Map.of(N4.replica(1), "")))),
-                ReplicaSetSync.steps(before, set()));
+                steps(before));
     }
 
     @Test
     void aLeaderWithAnOldDirectoryKeepsAReplicaThatALaterMoveHasAdded() {
-        assertEquals(
-                List.of(), ReplicaSetSync.steps(voters(List.of(N1), N2, N3, N4.replica(1)), set()));
+        assertEquals(List.of(), steps(voters(List.of(N1), N2, N3, N4.replica(1))));
+    }
+
+    @Test
+    void aNewStandbyCountsOnlyOnceItHasTheData() {
+        apply(standbyOn(0, N4));
+        Members joined = Members.withoutAddresses(List.of(N1, N2, N3), List.of(N4.replica(1)));
+
+        assertEquals(Progress.COPYING, ReplicaSetSync.progress(set(), joined, _ -> false));
+        assertEquals(Progress.FINISHED, progress(joined));
+        apply(new EndMove(GROUP, 1, true));
+        assertEquals(List.of(N4.replica(1)), List.copyOf(set().learners()));
+        assertEquals(List.of(), steps(joined));
+    }
+
+    @Test
+    void aCancelledStandbyNeverCountsAsFinished() {
+        apply(standbyOn(0, N4), new CancelMove(GROUP, 1));
+
+        assertRefused("the move was cancelled", new EndMove(GROUP, 1, true));
+    }
+
+    @Test
+    void aLeaderWithAnOldDirectoryDoesNotUndoASwitchover() {
+        Members first = Members.withoutAddresses(List.of(N1, N2, N3), List.of());
+        ReplicaSet old = set();
+        apply(new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N1))));
+        var step = (MembershipChange.Result.Valid) steps(first).getFirst().from(first);
+        Members switched = first.towards(step.target()).settled();
+
+        assertEquals(set().voters(), switched.voters());
+        assertEquals(List.of(), ReplicaSetSync.steps(switched, old, _ -> true));
+        assertRefused(
+                "the group's replicas have changed",
+                new PlacementChange.Switchover(GROUP, 0, old.voters()));
+    }
+
+    @Test
+    void aPromotionEndsTheMoveAndSkipsReplicaNumbers() {
+        apply(move(0, N1, N4));
+        directory = PlacementRules.promoted(directory, voters(List.of(N1, N2), N3, N4), 3);
+
+        assertEquals(List.of(N3, N4.replica(1)), List.copyOf(set().voters()));
+        assertEquals(Optional.empty(), set().move());
+        assertTrue(directory.placement().lastReplica() > 1_000);
     }
 }

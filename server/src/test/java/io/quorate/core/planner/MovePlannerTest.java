@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
 import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.ReplicaMove.Reason;
 import io.quorate.core.planner.NodeState.Health;
@@ -30,7 +29,7 @@ final class MovePlannerTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void aJoiningNodeGetsItsShareOfAThousandGroupsWithFewMoves(int zones) {
-        int nodes = Members.MEMBERS_MAX;
+        int nodes = 64;
         var cluster = new PlannedCluster(3).grow(nodes - 1, zones).create(1_000);
         cluster.rest();
 
@@ -40,7 +39,8 @@ final class MovePlannerTest {
         assertTrue(moves <= 1.2 * share, moves + " moves");
         var counts =
                 IntStream.rangeClosed(1, nodes).mapToLong(cluster::replicasOn).summaryStatistics();
-        assertTrue(counts.getMax() - counts.getMin() <= 1, counts::toString);
+        // With zones, all groups of the fullest node may have a replica in the emptiest one's zone.
+        assertTrue(counts.getMax() - counts.getMin() <= (zones == 1 ? 1 : 2), counts::toString);
         cluster.assertSpread(Math.min(3, zones), 3);
     }
 
@@ -175,5 +175,44 @@ final class MovePlannerTest {
         assertEquals(
                 List.of(node(2), node(3), node(4)),
                 List.copyOf(VoterPlanner.plan(cluster.state()).orElseThrow()));
+    }
+
+    @Test
+    void aStandbySiteGetsLearnersAndASwitchoverMovesNoData() {
+        var cluster = new PlannedCluster(3).grow(4, 1).create(8).in("west").grow(4, 1);
+
+        assertEquals(24, cluster.rest());
+        cluster.assertRoles("east", 3, 3);
+        cluster.switchTo(5, 6, 7);
+        assertEquals(0, cluster.rest());
+        cluster.assertRoles("west", 3, 3);
+    }
+
+    @Test
+    void eachSiteRepairsItsOwnReplicasWhateverBecomesOfTheOther() {
+        var cluster = new PlannedCluster(3).grow(4, 1).in("west").grow(2, 1).create(4);
+        for (int dead : List.of(1, 5, 6)) cluster.set(dead, Health.DEAD);
+        cluster.rest();
+
+        assertEquals(0, cluster.replicasOn(1));
+        cluster.assertRoles("east", 3, 2);
+    }
+
+    @Test
+    void aGroupKeepsItsVotersUntilTheNewPrimarySiteHasAsMany() {
+        var cluster = new PlannedCluster(3).grow(3, 1).in("west").grow(3, 1).create(1);
+        cluster.set(6, Health.DOWN);
+        cluster.switchTo(4, 5, 6);
+        cluster.rest();
+
+        cluster.assertRoles("east", 3, 3);
+    }
+
+    @Test
+    void aVoteOfGroupOneStaysInThePrimarySite() {
+        var cluster = new PlannedCluster(3).grow(3, 1).in("west").grow(3, 1).create(1);
+        cluster.apply(new PlacementChange.SetDraining(node(1), true));
+
+        assertEquals(Optional.empty(), VoterPlanner.plan(cluster.state()));
     }
 }

@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** A directory with its nodes, on which the planners' changes are applied by the real rules. */
 final class PlannedCluster {
@@ -32,13 +33,25 @@ final class PlannedCluster {
     private static final int ROUNDS_MAX = 2_000;
 
     private final SortedMap<NodeId, NodeState> nodes = new TreeMap<>();
-    private final int voters;
+    private List<NodeId> voters;
+    private String site = "east";
     private Directory directory = Directory.EMPTY;
     private long groupBytes = 1 << 20;
 
     /** The first {@code voters} nodes vote in group 1. */
     PlannedCluster(int voters) {
-        this.voters = voters;
+        this.voters = IntStream.rangeClosed(1, voters).mapToObj(PlannedCluster::node).toList();
+    }
+
+    /** Makes these nodes the voters of group 1. */
+    void switchTo(int... numbers) {
+        voters = IntStream.of(numbers).mapToObj(PlannedCluster::node).toList();
+    }
+
+    /** Puts the nodes that are added from now on into this site. */
+    PlannedCluster in(String name) {
+        site = name;
+        return this;
     }
 
     static NodeId node(int number) {
@@ -54,7 +67,9 @@ final class PlannedCluster {
     void add(String zone, String host) {
         NodeId id = node(nodes.size() + 1);
         nodes.put(
-                id, new NodeState(id, zone, host, Health.UP, DiskUsage.UNKNOWN, Integer.MAX_VALUE));
+                id,
+                new NodeState(
+                        id, site, zone, host, Health.UP, DiskUsage.UNKNOWN, Integer.MAX_VALUE));
     }
 
     void set(int number, Health health) {
@@ -65,7 +80,14 @@ final class PlannedCluster {
         nodes.compute(
                 node(number),
                 (id, its) ->
-                        new NodeState(id, its.zone(), its.host(), health, disk, its.capacity()));
+                        new NodeState(
+                                id,
+                                its.site(),
+                                its.zone(),
+                                its.host(),
+                                health,
+                                disk,
+                                its.capacity()));
     }
 
     void setGroupBytes(long bytes) {
@@ -75,9 +97,8 @@ final class PlannedCluster {
     /** Creates groups of three copies where the planner wants them. */
     PlannedCluster create(int groups) {
         for (int i = 0; i < groups; i++) {
-            add(
-                    Route.InGroup.placedOn(
-                            EngineKind.RAFT, 3, new NodeLoads(state()).placeNewGroup(3)));
+            Founders nodes = Founders.choose(state(), 3, List.of());
+            add(Route.InGroup.placedOn(EngineKind.RAFT, 3, nodes.voters(), nodes.learners()));
         }
         return this;
     }
@@ -106,8 +127,7 @@ final class PlannedCluster {
     ClusterState state() {
         List<Member> members = new ArrayList<>();
         for (NodeId id : nodes.keySet()) {
-            var suffrage =
-                    members.size() < voters ? Member.Suffrage.VOTER : Member.Suffrage.LEARNER;
+            var suffrage = voters.contains(id) ? Member.Suffrage.VOTER : Member.Suffrage.LEARNER;
             members.add(new Member(id, "", OptionalLong.of(1), suffrage, suffrage));
         }
         SortedMap<GroupId, ClusterState.Group> led = new TreeMap<>();
@@ -117,10 +137,11 @@ final class PlannedCluster {
                         new Members(Members.Phase.SETTLED, members, List.of()),
                         nodes,
                         led);
-        state.replicaSets()
+        directory
+                .replicaSets()
                 .forEach(
                         (group, set) ->
-                                NodeId.nodesOf(set.replicas()).stream()
+                                NodeId.nodesOf(set.voters()).stream()
                                         .filter(state::isUp)
                                         .findFirst()
                                         .ifPresent(
@@ -148,13 +169,12 @@ final class PlannedCluster {
             List<PlacementChange> changes = MovePlanner.plan(state).changes();
             if (changes.isEmpty()) return moves;
             for (PlacementChange change : changes) {
-                var begin = (PlacementChange.BeginMove) change;
                 Members members = state.members();
-                assertEquals(Optional.empty(), PlacementRules.whyNot(begin, directory, members));
+                assertEquals(Optional.empty(), PlacementRules.whyNot(change, directory, members));
+                directory = PlacementRules.apply(change, directory, members);
+                if (!(change instanceof PlacementChange.BeginMove begin)) continue;
                 var end = new PlacementChange.EndMove(begin.group(), begin.after() + 1, true);
-                directory =
-                        PlacementRules.apply(
-                                end, PlacementRules.apply(begin, directory, members), members);
+                directory = PlacementRules.apply(end, directory, members);
                 moves++;
             }
         }
@@ -162,7 +182,22 @@ final class PlannedCluster {
     }
 
     List<SortedSet<NodeId>> holders() {
-        return state().replicaSets().values().stream().map(ReplicaSet::nodes).toList();
+        return directory.replicaSets().values().stream().map(ReplicaSet::nodes).toList();
+    }
+
+    /** Each group must have so many voters in a site, and so many learners outside it. */
+    void assertRoles(String primary, int voting, int learning) {
+        for (ReplicaSet set : directory.replicaSets().values()) {
+            assertEquals(
+                    List.of(voting, learning),
+                    List.of(set.voters().size(), set.learners().size()),
+                    set::toString);
+            for (NodeId replica : set.replicas())
+                assertEquals(
+                        set.isLearner(replica),
+                        !nodes.get(replica.node()).site().equals(primary),
+                        set::toString);
+        }
     }
 
     long replicasOn(int number) {

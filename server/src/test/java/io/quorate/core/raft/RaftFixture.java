@@ -334,4 +334,9 @@ final class RaftFixture {
         }
         return EffectText.of(effects);
     }
+
+    /** n1 of three voters, beside the learner n4. */
+    static RaftFixture besideLearner(long term) {
+        return new RaftFixture(3, 1, 1, RaftConfig.defaults(), recovered(term));
+    }
 }

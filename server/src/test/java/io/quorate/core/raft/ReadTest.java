@@ -138,6 +138,14 @@ class ReadTest {
         assertEquals(List.of("serve read 1 at 1"), n1.receives(3, echo(2, 1)));
     }
 
+    @Test
+    void aRoundGoesToVotersOnly() {
+        var n1 = RaftFixture.besideLearner(1).elected();
+        for (int peer = 2; peer <= 4; peer++) n1.receives(peer, matched(2, 1));
+        n1.applied(1);
+        assertEquals(round(1), n1.reads(1));
+    }
+
     /** A rejection is a response of the term too: its sender follows nobody newer. */
     @Test
     void aRejectionConfirmsARoundToo() {

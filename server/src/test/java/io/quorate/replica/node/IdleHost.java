@@ -7,6 +7,8 @@ import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.planner.DiskUsage;
 import io.quorate.replica.placement.PlacementHost;
 
+import java.util.Optional;
+
 /** The node around a reconciler whose cluster has no placed group. */
 final class IdleHost implements PlacementHost {
 
@@ -31,6 +33,11 @@ final class IdleHost implements PlacementHost {
     @Override
     public String hostOf(Member member) {
         return member.id().name();
+    }
+
+    @Override
+    public Optional<String> siteOf(NodeId node) {
+        return Optional.empty();
     }
 
     @Override

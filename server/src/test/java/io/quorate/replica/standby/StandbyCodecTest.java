@@ -8,6 +8,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
 
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,13 @@ class StandbyCodecTest {
             new PromotionPlan(
                     "west",
                     MEMBERS.promoted(List.of(WEST), 1),
-                    ofGroupOne(new PromotionPlan.Source(WEST, 9)));
+                    new TreeMap<>(
+                            Map.of(
+                                    GroupId.FIRST,
+                                    new PromotionPlan.Source(WEST, 9, Optional.empty()),
+                                    new GroupId(2),
+                                    new PromotionPlan.Source(
+                                            WEST.replica(7), 4, Optional.of(MEMBERS)))));
     private static final PromotionState.Vote VOTE =
             new PromotionState.Vote(new PromotionState.Ballot(2, WEST), PLAN);
     private static final PromotionState STATE = PromotionState.of(PLAN).accept(VOTE);
@@ -59,7 +66,8 @@ class StandbyCodecTest {
                 new StandbyMessage.Reply(
                         1,
                         STATE,
-                        new NodeReport(sites, MEMBERS, ofGroupOne(cut), ofGroupOne(41L)),
+                        new NodeReport(
+                                sites, MEMBERS, ofGroupOne(cut), ofGroupOne(41L), new TreeMap<>()),
                         true,
                         List.of(WEST),
                         false));
@@ -83,6 +91,20 @@ class StandbyCodecTest {
     }
 
     @Test
+    void aReplyCarriesTheReplicaSets() {
+        var report =
+                new NodeReport(
+                        Sites.NONE,
+                        MEMBERS,
+                        new TreeMap<>(),
+                        ofGroupOne(41L),
+                        ofGroupOne(ReplicaSet.of(3, MEMBERS)));
+        var reply = new StandbyMessage.Reply(1, STATE, report, true, List.of(), false);
+
+        assertEquals(Optional.of(reply), StandbyCodec.message(StandbyCodec.encode(reply)));
+    }
+
+    @Test
     void aStateIsReadAsItWasStored() {
         assertEquals(Optional.of(STATE), StandbyCodec.state(StandbyCodec.encode(STATE)));
     }
@@ -91,7 +113,9 @@ class StandbyCodecTest {
     private static StandbyMessage ofAnOlderRelease(StandbyMessage message) {
         var reply = assertInstanceOf(StandbyMessage.Reply.class, message);
         NodeReport it = reply.report();
-        var report = new NodeReport(it.sites(), it.members(), it.groups(), new TreeMap<>());
+        var report =
+                new NodeReport(
+                        it.sites(), it.members(), it.groups(), new TreeMap<>(), new TreeMap<>());
         return new StandbyMessage.Reply(
                 reply.epoch(),
                 reply.state(),

@@ -65,6 +65,8 @@ class StandbyDriverTest {
         coordinator.driver.promote(
                 new PromotionRequest(
                         "west",
+                        Optional.empty(),
+                        false,
                         false,
                         false,
                         new PromotionRequest.Callback() {
@@ -98,6 +100,8 @@ class StandbyDriverTest {
         node.driver.promote(
                 new PromotionRequest(
                         "west",
+                        Optional.empty(),
+                        false,
                         false,
                         false,
                         new PromotionRequest.Callback() {
@@ -146,6 +150,19 @@ class StandbyDriverTest {
                         new TreeMap<>()));
         var answer = assertInstanceOf(StandbyMessage.Heartbeat.class, node.sent.remove().message());
         return answer.echo().orElseThrow().grantNanos();
+    }
+
+    @Test
+    void aPlanWhoseSourceIsLostCanBeFollowedByAnotherButNotOnAFencedNode() {
+        var stuck = new StandbyNode(W2, PromotionState.of(StandbyNode.PLAN));
+        var fenced = new StandbyNode(W3, PromotionState.of(StandbyNode.PLAN));
+        for (StandbyNode node : List.of(stuck, fenced)) {
+            for (long epoch : List.of(1L, 2L)) node.receive(W1, new StandbyMessage.Inspect(epoch));
+        }
+
+        assertEquals(2, ((StandbyMessage.Reply) stuck.sent.remove().message()).epoch());
+        assertEquals(List.of(), List.copyOf(stuck.sent));
+        assertEquals(List.of(), List.copyOf(fenced.sent));
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.Mailboxes;
+import io.quorate.replica.placement.NodeReports;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,10 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
             new PromotionPlan(
                     "west",
                     MEMBERS.promoted(List.of(W1, W2), 1),
-                    new TreeMap<>(Map.of(GroupId.FIRST, new PromotionPlan.Source(W1, 3))));
+                    new TreeMap<>(
+                            Map.of(
+                                    GroupId.FIRST,
+                                    new PromotionPlan.Source(W1, 3, Optional.empty()))));
     static final long TIMEOUT_NANOS = 5_000_000_000L;
     private static final Sites SITES =
             new Sites(
@@ -83,7 +87,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
                         StandbyConfig.PERIOD_NANOS,
                         id.hashCode());
         driver = new StandbyDriver(config, this, stored);
-        driver.register(GroupId.FIRST, this, state, this);
+        driver.register(GroupId.FIRST, id, this, state, this);
     }
 
     private void apply(Entry entry) {
@@ -135,6 +139,11 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     @Override
     public Directory directory() {
         return state.directory();
+    }
+
+    @Override
+    public NodeReports reports() {
+        return new NodeReports(this::nowNanos, _ -> false, 1);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.simulation.check;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.standby.PromotionPlan;
 import io.quorate.replica.standby.StandbyStatus;
@@ -21,7 +22,7 @@ public final class LagCheck {
 
     private static final long SAMPLE_NANOS = 5_000_000;
 
-    /** That a majority of these nodes has a group's entries up to an index. */
+    /** That a majority of these replicas has a group's entries up to an index. */
     private record Claim(NodeId by, List<NodeId> site, GroupId group, long index) {}
 
     private final SimulatedGroups groups;
@@ -48,7 +49,7 @@ public final class LagCheck {
     }
 
     /** An operator looks at a node's status now. */
-    public void shown(NodeId by, StandbyStatus status) {
+    public void shown(NodeId by, StandbyStatus status, Directory directory) {
         for (StandbyStatus.Site site : status.sites()) {
             List<NodeId> members = site.members().stream().map(StandbyStatus.Node::id).toList();
             for (StandbyStatus.Lag lag : site.lags()) {
@@ -60,11 +61,18 @@ public final class LagCheck {
                 claims.add(
                         new Claim(
                                 by,
-                                members,
+                                replicas(members, directory, lag.group()),
                                 lag.group(),
                                 applied.get(lag.group()).floorEntry(asOfNanos).getValue()));
             }
         }
+    }
+
+    private static List<NodeId> replicas(List<NodeId> site, Directory directory, GroupId group) {
+        return directory
+                .replicasOf(group)
+                .map(set -> set.replicas().stream().filter(id -> site.contains(id.node())).toList())
+                .orElse(site);
     }
 
     /** Judges what was shown of the site that a plan promotes. */
@@ -73,8 +81,11 @@ public final class LagCheck {
         for (Claim claim : claims) {
             PromotionPlan.Source source = plan.sources().get(claim.group);
             if (source == null
-                    || 2 * claim.site.stream().filter(plan::includes).count() <= claim.site.size())
-                continue;
+                    || 2
+                                    * claim.site.stream()
+                                            .filter(plan.membersOf(claim.group).ids()::contains)
+                                            .count()
+                            <= claim.site.size()) continue;
             InvariantViolation.require(
                     source.index() >= claim.index,
                     "the promotion keeps %s, and the lag has promised %s",

@@ -12,8 +12,10 @@ import io.quorate.simulation.PlacementPlan;
 import io.quorate.simulation.world.SimulatedGroups;
 import io.quorate.simulation.world.Situation;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -39,6 +41,8 @@ public record PlacementCheck(SimulatedGroups groups) {
                     ended(end, before.replicasOf(end.group()).orElseThrow());
             case PlacementChange.SetCopies set when before.replicasOf(set.group()).isEmpty() ->
                     hit(Situation.GROUP_BECAME_PLACED);
+            case PlacementChange.Switchover it ->
+                    switched(it, before.replicasOf(it.group()).orElseThrow());
             default -> {}
         }
     }
@@ -51,7 +55,11 @@ public record PlacementCheck(SimulatedGroups groups) {
                 set);
         if (begin.to().isEmpty()) {
             InvariantViolation.require(
-                    set.replicas().size() > set.copies(), "%s leaves too few of %s", begin, set);
+                    set.voters().size() > set.copies()
+                            || !NodeId.nodesOf(set.voters()).contains(begin.from().orElseThrow()),
+                    "%s leaves too few of %s",
+                    begin,
+                    set);
             return;
         }
         if (begin.reason() == Reason.OPERATOR) return;
@@ -61,6 +69,9 @@ public record PlacementCheck(SimulatedGroups groups) {
         var after = new TreeSet<>(set.nodes());
         begin.from().ifPresent(after::remove);
         after.add(begin.to().get());
+        String site = groups.siteOf(begin.to().get());
+        for (Set<NodeId> nodes : List.of(before, after))
+            nodes.removeIf(node -> !groups.siteOf(node).equals(site));
         PlacementPlan plan = groups.placement().orElseThrow();
         for (Function<NodeId, String> domain :
                 List.<Function<NodeId, String>>of(plan::zoneOf, plan::hostOf)) {
@@ -71,6 +82,17 @@ public record PlacementCheck(SimulatedGroups groups) {
                     begin,
                     set);
         }
+    }
+
+    private void switched(PlacementChange.Switchover switchover, ReplicaSet set) {
+        InvariantViolation.require(
+                switchover.voters().size() >= Math.min(set.copies(), set.voters().size())
+                        && set.move().isEmpty(),
+                "%s lowers the voters of %s, or meets a move",
+                switchover,
+                set);
+        if (Collections.disjoint(switchover.voters(), set.voters()))
+            hit(Situation.PLACED_GROUP_SWITCHED_OVER);
     }
 
     private void ended(PlacementChange.EndMove end, ReplicaSet set) {
@@ -94,6 +116,7 @@ public record PlacementCheck(SimulatedGroups groups) {
                     switch (move.reason()) {
                         case REPAIR -> Situation.REPLICA_REPAIRED;
                         case COPIES -> Situation.COPIES_CHANGED;
+                        case STANDBY -> Situation.STANDBY_REPLICA_ADDED;
                         case DRAIN -> Situation.REPLICA_DRAINED;
                         case SPREAD -> Situation.REPLICA_SPREAD;
                         case BALANCE -> Situation.REPLICA_BALANCED;

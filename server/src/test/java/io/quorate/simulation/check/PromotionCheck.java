@@ -39,6 +39,7 @@ public final class PromotionCheck {
     private Optional<PromotionPlan> plan = Optional.empty();
     private final Set<NodeId> frozen = new TreeSet<>();
     private boolean hasBegun;
+    private boolean needsMajority = true;
 
     public PromotionCheck(SimulatedGroups groups, SimulatedCluster cluster) {
         this.groups = groups;
@@ -48,6 +49,11 @@ public final class PromotionCheck {
     /** The plan, once any node has stored it as chosen. */
     public Optional<PromotionPlan> plan() {
         return plan;
+    }
+
+    /** The promotion is a recovery, which needs all nodes that are left, and no majority. */
+    public void expectRecovery() {
+        needsMajority = false;
     }
 
     public long epoch() {
@@ -62,7 +68,7 @@ public final class PromotionCheck {
     /** A node has stored its part in a promotion. */
     public void stored(SimulatedHost host, PromotionState state) {
         if (state.promised().isPresent()) frozen.add(host.id());
-        state.vote().ifPresent(this::requireFrozenMajority);
+        if (needsMajority) state.vote().ifPresent(this::requireFrozenMajority);
         if (state.plan().isEmpty()) return;
         if (plan.isEmpty()) chosen(state.plan().get());
         InvariantViolation.require(
@@ -108,10 +114,11 @@ public final class PromotionCheck {
                                     "%s goes on from %s, which nobody has applied",
                                     group,
                                     source);
-                            for (NodeId voter : first.members().ids()) {
+                            for (NodeId voter : first.membersOf(group).ids()) {
                                 long known =
-                                        cluster.host(voter)
+                                        cluster.host(voter.node())
                                                 .replica(group)
+                                                .filter(its -> its.id().equals(voter))
                                                 .map(its -> its.engine().view().commitIndex())
                                                 .orElse(0L);
                                 InvariantViolation.require(
@@ -131,9 +138,18 @@ public final class PromotionCheck {
         return source == null ? Long.MAX_VALUE : source.index();
     }
 
+    /** A node with an old directory still opens a replica that the newest one has retired. */
+    private boolean isLeftOut(GroupId group, NodeId replica) {
+        PromotionPlan.Source source = plan.orElseThrow().sources().get(group);
+        return source != null
+                && source.placed().filter(members -> members.find(replica).isEmpty()).isPresent()
+                && replica.replicaNumber()
+                        <= groups.directory().current().placement().lastReplica();
+    }
+
     /** The engine of a promoted node asks for something. */
-    public void effect(SimulatedHost host, GroupId group, Effect effect) {
-        if (!(effect instanceof Effect.Apply apply)) return;
+    public void effect(SimulatedHost host, GroupId group, NodeId replica, Effect effect) {
+        if (!(effect instanceof Effect.Apply apply) || isLeftOut(group, replica)) return;
         for (Entry entry : apply.entries()) {
             Entry before = entries.putIfAbsent(new Position(group, entry.index()), entry);
             InvariantViolation.require(
@@ -152,7 +168,7 @@ public final class PromotionCheck {
             if (entry.index() - 1 == cut(group))
                 InvariantViolation.require(
                         entry.kind() == Entry.Kind.MEMBERSHIP
-                                && Members.of(entry).equals(plan.orElseThrow().members()),
+                                && Members.of(entry).equals(plan.orElseThrow().membersOf(group)),
                         "%s goes on with %s in %s",
                         host.id(),
                         entry,
@@ -161,7 +177,12 @@ public final class PromotionCheck {
     }
 
     /** A promoted node has applied a batch. */
-    public void applied(SimulatedHost host, GroupId group, KeyValueMachine state) {
+    public void applied(SimulatedHost host, GroupId group, NodeId replica, KeyValueMachine state) {
+        if (isLeftOut(group, replica)) {
+            InvariantViolation.require(
+                    state.epoch() < epoch(), "%s was left out of %s, and goes on", replica, group);
+            return;
+        }
         long index = state.applied().index();
         CommittedHistory old = groups.of(group).world().history();
         if (index <= cut(group)) {

@@ -1,7 +1,6 @@
 package io.quorate.simulation.fault;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.ClusterVersion;
@@ -14,7 +13,8 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
-import io.quorate.core.planner.NodeLoads;
+import io.quorate.core.planner.ClusterState;
+import io.quorate.core.planner.Founders;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.SimulatedCluster;
@@ -101,16 +101,13 @@ public final class GroupOperator {
                 && groups.placement().isPresent()
                 && random.nextInt(5) > 0) {
             int copies = groups.placement().get().anyCopies(random);
-            List<NodeId> nodes =
-                    new NodeLoads(
-                                    leader.process()
-                                            .orElseThrow()
-                                            .hosting()
-                                            .placement()
-                                            .clusterState())
-                            .placeNewGroup(copies);
-            if (nodes.size() < copies || version < ClusterVersion.WITH_PLACEMENT) return;
-            route = Route.InGroup.placedOn(group.engine(), copies, nodes);
+            ClusterState state =
+                    leader.process().orElseThrow().hosting().placement().clusterState();
+            Founders nodes = Founders.choose(state, copies, List.of());
+            if (nodes.whyTooFew().isPresent() || version < ClusterVersion.WITH_PLACEMENT) return;
+            route =
+                    Route.InGroup.placedOn(
+                            group.engine(), copies, nodes.voters(), nodes.learners());
         }
         ask(leader, GroupId.FIRST, new Command.CreateRoutedKeyspace(keyspace, route));
     }

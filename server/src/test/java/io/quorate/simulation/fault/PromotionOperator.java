@@ -1,5 +1,6 @@
 package io.quorate.simulation.fault;
 
+import io.quorate.core.NodeId;
 import io.quorate.replica.standby.PromotionRequest;
 import io.quorate.simulation.check.PromotionCheck;
 import io.quorate.simulation.node.SimulatedHost;
@@ -9,7 +10,10 @@ import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.World;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /**
  * Operators who ask the nodes of a site for its promotion, again and again and at the same time,
@@ -22,25 +26,31 @@ public final class PromotionOperator {
     private final World world;
     private final SimulatedCluster cluster;
     private final String site;
+    private final Optional<SortedSet<NodeId>> lost;
     private final List<SimulatedHost> nodes;
     private final PromotionCheck check;
     private final SplittableRandom random;
     private final long faultsEndNanos;
     private boolean allowsTorn;
+    private boolean isForced;
     private boolean wasPrimary;
 
     /**
+     * @param lost present if the operators recover the site without these members
      * @param nodes those of the site that are left
      */
     public PromotionOperator(
             World world,
             SimulatedCluster cluster,
             String site,
+            Optional<SortedSet<NodeId>> lost,
             List<SimulatedHost> nodes,
             PromotionCheck check) {
         this.world = world;
         this.cluster = cluster;
         this.site = site;
+        this.lost = lost;
+
         this.nodes = nodes;
         this.check = check;
         random = world.randomness().of("promotion operator");
@@ -75,7 +85,13 @@ public final class PromotionOperator {
         if (check.plan().isPresent()) return;
         SimulatedHost host = any();
         var request =
-                new PromotionRequest(site, allowsTorn, random.nextInt(8) == 0, new Response(host));
+                new PromotionRequest(
+                        site,
+                        lost.map(TreeSet::new),
+                        allowsTorn,
+                        isForced,
+                        random.nextInt(8) == 0,
+                        new Response(host));
         if (host.isUp()) host.process().orElseThrow().promote(request);
         world.scheduler().after(Randomness.exponential(random, meanNanos), () -> ask(meanNanos));
     }
@@ -105,6 +121,20 @@ public final class PromotionOperator {
                         () -> cluster.network().cut(from, to, false));
     }
 
+    /**
+     * An operator drops a name that the node does not know, and adds the lost ones that it waits
+     * for.
+     */
+    private void correct(SortedSet<NodeId> named, String why) {
+        named.removeIf(id -> why.equals(id + " is not a member"));
+        if (!why.startsWith("a recovery needs")) return;
+        for (String name : why.substring(why.lastIndexOf(": ") + 2).split(", ", -1)) {
+            if (NodeId.isValid(name)
+                    && nodes.stream().noneMatch(host -> host.id().name().equals(name)))
+                named.add(new NodeId(name));
+        }
+    }
+
     private final class Response implements PromotionRequest.Callback {
 
         private final SimulatedHost asked;
@@ -122,7 +152,16 @@ public final class PromotionOperator {
         @Override
         public void failed(String why, boolean hasFrozen) {
             world.event("not promoted", asked.index(), why.hashCode(), why);
-            wasPrimary |= why.contains("primary site already");
+            lost.ifPresent(named -> correct(named, why));
+            wasPrimary |=
+                    why.contains("primary site already")
+                            || why.contains("every group has a leader")
+                            || why.contains("no placed groups")
+                            || why.contains("is in a standby site");
+            if (why.contains("--force")) {
+                isForced = true;
+                world.hit(Situation.PROMOTION_WAS_FORCED);
+            }
             if (why.contains("another promotion")) world.hit(Situation.PROMOTION_MET_A_RIVAL);
             if (!why.contains("--allow-torn")) return;
             world.hit(Situation.PROMOTION_REFUSED_AS_TORN);

@@ -1,5 +1,6 @@
 package io.quorate.simulation.node;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
@@ -28,7 +29,7 @@ final class ObservedEngine implements Engine {
     }
 
     /** One that the invariants watch, unless its node lost a disk and is no witness of anything. */
-    static Engine of(SimulatedHost host, World world, Engine engine) {
+    static Engine of(SimulatedHost host, World world, NodeId id, Engine engine) {
         if (host.ties().isSecond()) return engine;
         if (host.survival().isPresent()) {
             SoleSurvivorPhase survival = host.survival().get();
@@ -38,7 +39,7 @@ final class ObservedEngine implements Engine {
         if (host.promoted().isPresent()) {
             PromotionCheck check = host.promoted().get();
             return new ObservedEngine(
-                    engine, _ -> {}, effect -> check.effect(host, world.group(), effect));
+                    engine, _ -> {}, effect -> check.effect(host, world.group(), id, effect));
         }
         Invariants invariants = world.invariants();
         return new ObservedEngine(

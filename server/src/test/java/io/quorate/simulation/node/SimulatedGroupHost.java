@@ -121,14 +121,23 @@ public final class SimulatedGroupHost {
         return new Roster(roster(), host.id());
     }
 
-    /** As on a real node, only a replica with a vote serves a placed group. */
+    /** As on a real node, only a settled replica serves a placed group. */
     Optional<Failure> whyNotServe(GroupId group) {
         return find(group)
                 .filter(
                         its ->
                                 steward.directory().replicasOf(group).isPresent()
-                                        && !its.engine().view().members().hasVote(its.id()))
+                                        && !steward.directory()
+                                                .replicasOf(group)
+                                                .orElseThrow()
+                                                .isServedBy(
+                                                        its.id(), its.engine().view().members()))
                 .map(_ -> new Failure.NotLeader(Optional.empty()));
+    }
+
+    /** The newest directory that the node has seen. */
+    public Directory directory() {
+        return steward.directory();
     }
 
     public PlacementReconciler placement() {
@@ -186,7 +195,7 @@ public final class SimulatedGroupHost {
                     if (plan.isPresent())
                         plan.get()
                                 .carryOut(
-                                        host.id(),
+                                        id,
                                         group,
                                         groups.of(group).world().invariants().kind(),
                                         journal,
@@ -348,7 +357,7 @@ public final class SimulatedGroupHost {
         held.put(its.group(), replica);
         residents.register(its.group(), replica.log(), replica);
         steward.register(its.group(), replica.engine(), replica.state());
-        standby.register(its.group(), replica.engine().view(), replica.state(), replica);
+        standby.register(its.group(), id, replica.engine().view(), replica.state(), replica);
     }
 
     private void holdRing(GroupId id, Ring ring, Log log)

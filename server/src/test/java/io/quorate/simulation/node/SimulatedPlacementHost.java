@@ -17,6 +17,7 @@ import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.World;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -89,6 +90,11 @@ record SimulatedPlacementHost(SimulatedProcess process, SimulatedGroups groups)
     @Override
     public String hostOf(Member member) {
         return groups.placement().orElseThrow().hostOf(member.id());
+    }
+
+    @Override
+    public Optional<String> siteOf(NodeId node) {
+        return Optional.of(groups.siteOf(node));
     }
 
     @Override

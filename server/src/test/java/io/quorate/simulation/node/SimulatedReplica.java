@@ -8,15 +8,14 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LeadershipCheck;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
-import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
 import io.quorate.replica.api.AddressedMessage;
+import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.Outbox;
@@ -28,6 +27,7 @@ import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.GroupBudgets;
+import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.snapshot.SnapshotEvent;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateWorker;
@@ -102,6 +102,7 @@ public final class SimulatedReplica
                 ObservedEngine.of(
                         host,
                         world,
+                        id,
                         EngineFactory.create(
                                 world.invariants().kind(),
                                 NodeSettings.of(host, world),
@@ -185,16 +186,15 @@ public final class SimulatedReplica
         losesChanges = false;
     }
 
-    /** Without sites, only the planner asks for a switchover, and it waits for the answer. */
-    private boolean isOperatorsChange(ReplicaInput input) {
-        return input instanceof ReplicaInput.Change(MembershipChange change, _)
-                && !(change instanceof MembershipChange.Switchover
-                        && state.directory().sites().equals(Sites.NONE));
+    /** The planner waits for the answers to its changes, so they are never lost. */
+    private static boolean isOperatorsChange(ReplicaInput input) {
+        return input instanceof ReplicaInput.Change(_, ChangeCallback callback)
+                && !callback.getClass().getPackage().equals(GroupReconciler.class.getPackage());
     }
 
     @Override
     public void turn(long now, Queue<ReplicaInput> inputs) {
-        if (losesChanges) inputs.removeIf(this::isOperatorsChange);
+        if (losesChanges) inputs.removeIf(SimulatedReplica::isOperatorsChange);
         replica.turn(now, inputs);
         ReplicaStatus status = replica.status();
         if (isWitness) {
@@ -275,8 +275,7 @@ public final class SimulatedReplica
     public void send(GroupId group, NodeId to, PeerMessage sent) {
         if (!process.entrance().takesPart() || host.survival().isPresent()) return;
         host.crashPoint();
-        var addressed =
-                sent instanceof AddressedMessage its ? its : new AddressedMessage(0, 0, sent);
+        var addressed = AddressedMessage.of(sent);
         PeerMessage message = addressed.message();
         InvariantViolation.require(
                 !(message instanceof LeadershipCheck.Request)
@@ -331,7 +330,7 @@ public final class SimulatedReplica
 
     @Override
     public void applied(int entries, long appliedIndex) {
-        host.promoted().ifPresent(check -> check.applied(host, world.group(), state));
+        host.promoted().ifPresent(check -> check.applied(host, world.group(), id, state));
         if (isWitness && !disk.wasCorrupt()) {
             world.history().comesTo(host.id().name(), appliedIndex, state.digest());
             world.history()

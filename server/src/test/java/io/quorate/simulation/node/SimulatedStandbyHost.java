@@ -4,10 +4,10 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.placement.Sites;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.placement.NodeReports;
 import io.quorate.replica.standby.PromotionState;
 import io.quorate.replica.standby.Relayed;
 import io.quorate.replica.standby.StandbyConfig;
@@ -36,17 +36,11 @@ record SimulatedStandbyHost(
         var config =
                 new StandbyConfig(
                         host.id(),
-                        siteOf(host.id()),
+                        groups.siteOf(host.id()),
                         timeout,
                         StandbyPlan.PERIOD_NANOS,
                         host.life());
         return new StandbyDriver(config, this, host.storage().promotion());
-    }
-
-    private String siteOf(NodeId node) {
-        return groups.standby()
-                .map(plan -> plan.siteOf(process.host().indexOf(node)))
-                .orElse(Sites.DEFAULT);
     }
 
     @Override
@@ -77,6 +71,11 @@ record SimulatedStandbyHost(
     }
 
     @Override
+    public NodeReports reports() {
+        return reconciler.placement().reports();
+    }
+
+    @Override
     public Directory storedDirectory() {
         return process.host().storage().roster();
     }
@@ -85,7 +84,7 @@ record SimulatedStandbyHost(
     public Map<NodeId, String> announcedSites() {
         Map<NodeId, String> sites = new TreeMap<>();
         if (groups.standby().isPresent())
-            connected().forEach(node -> sites.put(node, siteOf(node)));
+            connected().forEach(node -> sites.put(node, groups.siteOf(node)));
         return sites;
     }
 

@@ -1,10 +1,12 @@
 package io.quorate.simulation.world;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
 import io.quorate.simulation.PlacementPlan;
 import io.quorate.simulation.StandbyPlan;
 import io.quorate.simulation.model.DirectoryModel;
@@ -67,6 +69,11 @@ public final class SimulatedGroups {
     /** The sites of the run, if it has two. */
     public Optional<StandbyPlan> standby() {
         return stage.plan().standby();
+    }
+
+    /** The site of a node; the same for all in a run with one. */
+    public String siteOf(NodeId node) {
+        return standby().map(plan -> plan.siteOf(stage.ids().indexOf(node))).orElse(Sites.DEFAULT);
     }
 
     /** The nodes of the run, if it has placed groups. */

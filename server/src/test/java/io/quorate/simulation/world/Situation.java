@@ -333,7 +333,14 @@ public enum Situation {
     LATE_PLACEMENT_CHANGE_IGNORED(false),
     VOTE_GIVEN_TO_A_LEARNER(false),
     TXN_STEP_SENT_TO_ANOTHER_NODE(false),
-    PLACED_GROUP_RESTORED(false);
+    PLACED_GROUP_RESTORED(false),
+    STANDBY_REPLICA_ADDED(false),
+    PLACED_GROUP_SWITCHED_OVER(false),
+    PLACED_GROUP_PROMOTED(false),
+    PROMOTION_ENDED_A_MOVE(false),
+    PROMOTION_WAS_FORCED(false),
+    CLUSTER_RECOVERED(false),
+    PLACED_GROUP_LOST(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -380,6 +387,11 @@ public enum Situation {
     /** Those that only seeds with placed groups meet. */
     public static Set<Situation> ofPlacement() {
         return EnumSet.range(MOVE_FINISHED, PLACED_GROUP_RESTORED);
+    }
+
+    /** Those that only seeds with placed groups in two sites meet. */
+    public static Set<Situation> ofPlacementInSites() {
+        return EnumSet.range(STANDBY_REPLICA_ADDED, PLACED_GROUP_LOST);
     }
 
     /** Whether a large campaign must meet it. */

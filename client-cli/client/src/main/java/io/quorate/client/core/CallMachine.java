@@ -275,7 +275,7 @@ public final class CallMachine {
     }
 
     private List<Effect> follow(long now, Input.Refused refused) {
-        Optional<Endpoint> next = routing.follow(now, target, refused, isForwarded, tried);
+        Optional<Endpoint> next = routing.follow(now, kind, target, refused, isForwarded, tried);
         if (mayNotRetry(now)) return failUndone();
         return next.isPresent() ? send(now, next.get()) : sendToNext(now);
     }

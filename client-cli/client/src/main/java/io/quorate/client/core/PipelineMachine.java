@@ -360,7 +360,7 @@ public final class PipelineMachine<O> {
     }
 
     private List<PipelineEffect<O>> follow(long now, Input.Refused refused) {
-        Optional<Endpoint> next = routing.follow(now, target, refused, isForwarded, tried);
+        Optional<Endpoint> next = routing.follow(now, kind, target, refused, isForwarded, tried);
         return next.isPresent() ? open(now, next.get()) : goOn(now);
     }
 

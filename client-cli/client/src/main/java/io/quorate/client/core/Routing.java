@@ -97,6 +97,11 @@ public final class Routing {
     private boolean isRing;
 
     /**
+     * Whether a member has sent a local read on, because it has no replica of this placed group.
+     */
+    private boolean readsAtLeader;
+
+    /**
      * Among the unresponsive endpoints, the index of the one to try first. It rotates, so that an
      * endpoint that hangs cannot keep the others from being tried.
      */
@@ -296,12 +301,17 @@ public final class Routing {
      * @param tried a bit for each endpoint that the call has asked in this round
      */
     Optional<Endpoint> next(CallKind kind, long tried) {
-        boolean isLocal = kind == CallKind.LOCAL_READ || kind == CallKind.SLOW_LOCAL_READ;
+        boolean isLocal = isLocal(kind);
         boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasForeign());
         boolean knowsLeader = leader != null && book.has(leader);
-        if (anywhere && knowsLeader && isUntried(leader, tried)) return Optional.of(leader);
+        if ((anywhere || (isLocal && readsAtLeader)) && knowsLeader && isUntried(leader, tried))
+            return Optional.of(leader);
         if (isLocal || avoided == 0) return nextOf(tried, anywhere);
         return nextOf(tried | avoided | book.silent(), anywhere).or(() -> nextOf(tried, anywhere));
+    }
+
+    private static boolean isLocal(CallKind kind) {
+        return kind == CallKind.LOCAL_READ || kind == CallKind.SLOW_LOCAL_READ;
     }
 
     private Optional<Endpoint> nextOf(long tried, boolean anywhere) {
@@ -361,7 +371,12 @@ public final class Routing {
      * @param tried a bit mask, by index, of the endpoints already asked in this round
      */
     Optional<Endpoint> follow(
-            long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
+            long nowNanos,
+            CallKind kind,
+            Endpoint asked,
+            Input.Refused refused,
+            boolean isHandedOn,
+            long tried) {
         notLeading(asked);
         // A member that was asked to forward the call, but refused, cannot reach the leader. Avoid
         // that member.
@@ -370,6 +385,8 @@ public final class Routing {
         Optional<Endpoint> leader =
                 endpointOf(refused.hint().address()).filter(named -> isUntried(named, tried));
         if (leader.isPresent()) learnLeader(refused.hint());
+        readsAtLeader |=
+                isLocal(kind) && leader.isPresent() && refused.reason() == Reason.NOT_LEADER;
         return leader;
     }
 
@@ -473,6 +490,7 @@ public final class Routing {
             lastReturnNanos = nowNanos;
             preferred = 0;
             avoided = 0;
+            readsAtLeader = false;
             if (isRing && leader != null) notLeading(leader);
         }
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);

@@ -56,6 +56,16 @@ final class CallMachineTest extends CallCases {
     }
 
     @Test
+    void localReadsOfAPlacedGroupGoStraightToTheReplicaThatAMemberHasNamed() {
+        var get = call(CallKind.LOCAL_READ);
+        assertEquals(TO_A, get.step(0, STARTED));
+        assertEquals(TO_C, get.step(1, notLeader("n3", "c:1")));
+        assertEquals(SUCCEED, get.step(2, new Input.Answered("n3")));
+        routing.readAnswered(CallKind.LOCAL_READ, routing.configured().get(0), 2, "n1");
+        assertEquals(TO_C, call(CallKind.LOCAL_READ).step(3, STARTED));
+    }
+
+    @Test
     void localReadsStayWhereTheyAreWhenTheLeaderAnswersALinearizableOne() {
         routing.learnLeader(new LeaderHint("n3", "c:1"));
         var get = call(CallKind.LINEARIZABLE_READ);
@@ -128,7 +138,8 @@ final class CallMachineTest extends CallCases {
                                 new LeaderHint("n3", ""),
                                 0,
                                 "");
-                routing.follow(now + late, routing.configured().get(0), refusal, false, 0);
+                routing.follow(
+                        now + late, CallKind.WRITE, routing.configured().get(0), refusal, false, 0);
             }
             now += seconds * 1_000_000_000;
             assertTrue(routing.isHandedOn(now - 1));

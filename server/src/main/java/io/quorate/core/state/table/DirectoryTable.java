@@ -8,6 +8,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.store.Store;
 
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -29,9 +30,9 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
     }
 
     public Outcome create(Command.CreateRoutedKeyspace command, LongSupplier nextRevision) {
-        if (now().isFull() && !keyspaces.isTaken(command.keyspace().name())) {
-            return new Outcome.Refused(new Rejection.TooManyGroups(Directory.LOCATIONS_MAX));
-        }
+        OptionalInt limit = now().limitFor(command.route());
+        if (limit.isPresent() && !keyspaces.isTaken(command.keyspace().name()))
+            return new Outcome.Refused(new Rejection.TooManyGroups(limit.getAsInt()));
         Outcome outcome = keyspaces.create(command.keyspace(), nextRevision);
         if (outcome instanceof Outcome.OfKeyspace created) {
             set(now().with(created.keyspace(), command.route()));

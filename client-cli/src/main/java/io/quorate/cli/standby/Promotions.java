@@ -1,0 +1,93 @@
+package io.quorate.cli.standby;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvException;
+import io.quorate.client.Standby;
+import io.quorate.client.core.Reason;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** What the commands that promote a site and that recover a cluster have in common. */
+final class Promotions {
+
+    /** The time allowed for a change of the primary site, in addition to {@code --timeout}. */
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private Promotions() {}
+
+    /** Polls until a member's status meets a condition; empty after the timeout or Ctrl-C. */
+    static Optional<Standby.Status> await(
+            Subcommand command,
+            Duration timeout,
+            Supplier<Standby.Status> ask,
+            Predicate<Standby.Status> isDone) {
+        long deadline = System.nanoTime() + TIMEOUT.plus(timeout).toNanos();
+        while (!command.wasInterrupted() && System.nanoTime() - deadline < 0) {
+            try {
+                Standby.Status status = ask.get();
+                if (isDone.test(status)) return Optional.of(status);
+            } catch (KvException why) {
+                // Keep polling after any other error: during the change, members restart and refuse
+                // tokens of the old epoch.
+                if (why.reason() == Reason.PERMISSION_DENIED) throw why;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return Optional.empty();
+    }
+
+    static void printLosses(Standby.PromotionReport report, Streams streams) throws IOException {
+        Standby.Promotion plan = report.promotion();
+        List<String> revisions = new ArrayList<>();
+        new TreeMap<>(report.lastRevisions())
+                .forEach((keyspace, revision) -> revisions.add(keyspace + " " + revision));
+        streams.listLine("last revisions that stay", revisions);
+        streams.listLine(
+                "quorum keyspaces, which have no standby and will be empty",
+                plan.emptiedKeyspaces());
+        streams.listLine(
+                "keyspaces with only parts of some transactions across groups",
+                plan.tornKeyspaces());
+        streams.listLine(
+                "keyspaces that go on from a minority of their replicas",
+                report.minorityKeyspaces());
+        streams.listLine("keyspaces that have no data left, and are lost", report.lostKeyspaces());
+    }
+
+    static void losses(Json json, Standby.PromotionReport report) {
+        json.object("last_revisions");
+        new TreeMap<>(report.lastRevisions())
+                .forEach((keyspace, revision) -> json.field(keyspace, revision.longValue()));
+        json.end()
+                .field("torn_keyspaces", report.promotion().tornKeyspaces())
+                .field("emptied_keyspaces", report.promotion().emptiedKeyspaces());
+        if (!report.minorityKeyspaces().isEmpty())
+            json.field("minority_keyspaces", report.minorityKeyspaces());
+        if (!report.lostKeyspaces().isEmpty()) json.field("lost_keyspaces", report.lostKeyspaces());
+    }
+
+    /** Reports a promotion that may have frozen members, or throws if it has changed nothing. */
+    static int interrupted(Subcommand command, String name, KvException why) {
+        if (why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why)) throw why;
+        String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
+        if (command.wantsJson())
+            command.streams().error(ErrorMessages.partlyJson(name, why, facts));
+        else command.printNote(facts + ".");
+        return ExitCode.OUTCOME_UNKNOWN;
+    }
+}

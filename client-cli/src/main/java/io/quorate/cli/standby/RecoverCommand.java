@@ -1,0 +1,103 @@
+package io.quorate.cli.standby;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.status.MemberStatuses;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Standby;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+@Command(
+        name = "recover",
+        description = "Makes the cluster go on without lost members that were a majority.",
+        footer = {
+            "",
+            "The named members and any standby site are removed. All other members must be up,",
+            "and restart. Each group goes on from the longest log that is left, so it may lose",
+            "its last writes. Sessions end, and revisions jump. If it is interrupted, repeat it.",
+            "",
+            "Examples:",
+            "  kvctl placement recover n1 n2 --dry-run",
+            "  kvctl placement recover n1 n2"
+        })
+public final class RecoverCommand extends Subcommand {
+
+    @Parameters(paramLabel = "NAME", description = "The id of a member that will never return.")
+    private List<String> lost = new ArrayList<>();
+
+    @Option(names = "--dry-run", description = "Only say what would be lost.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--allow-torn",
+            description =
+                    "Go on although only parts of some transactions across groups would stay.")
+    private boolean allowsTorn;
+
+    @Option(
+            names = "--force",
+            description = "Go on although that loses groups of which a standby site has replicas.")
+    private boolean isForced;
+
+    @Override
+    protected int run(KvClient client) throws IOException {
+        if (isDryRun) rejectOptions("with --dry-run", "--allow-torn", "--force");
+        Standby.Member coordinator = coordinator(client);
+        Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
+        Standby standby = client.with(client.options().withTimeout(timeout)).standby();
+        Standby.PromotionReport plan =
+                standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
+        if (isDryRun) return print(plan, "members that go on: ");
+        Standby.PromotionReport done;
+        try {
+            done =
+                    standby.recover(
+                            lost,
+                            coordinator,
+                            allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE,
+                            isForced);
+        } catch (KvException why) {
+            return Promotions.interrupted(this, "placement recover", why);
+        }
+        long epoch = done.promotion().epoch();
+        if (Promotions.await(
+                        this,
+                        globals().timeout(),
+                        () -> client.standby().status(coordinator),
+                        status -> status.header().epoch() >= epoch && status.haveLeaders())
+                .isPresent())
+            return print(done, "recovered in epoch " + epoch + ", with the members ");
+        printNote(
+                "the recovery has begun, and not all keyspaces serve yet. See 'kvctl placement'.");
+        return ExitCode.UNREACHABLE;
+    }
+
+    /** The member that answers first. The cluster may have no leader. */
+    private Standby.Member coordinator(KvClient client) {
+        MemberStatuses.Row first =
+                MemberStatuses.require(client, globals().endpoints()).members().getFirst();
+        return new Standby.Member(first.id(), first.address(), Standby.State.UP);
+    }
+
+    private int print(Standby.PromotionReport report, String beforeMembers) throws IOException {
+        Standby.Promotion plan = report.promotion();
+        if (!wantsJson()) Promotions.printLosses(report, streams());
+        return print(
+                beforeMembers + String.join(", ", plan.voters()) + "; all others are removed",
+                json -> {
+                    json.field("recovered", !isDryRun)
+                            .field("epoch", plan.epoch())
+                            .field("members", plan.voters());
+                    Promotions.losses(json, report);
+                });
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+
+import java.util.Optional;
+import java.util.SortedSet;
+
+/** What a node checks by itself before it coordinates a promotion or a recovery. */
+record PromotionPreconditions(
+        StandbyContext context, PromotionAcceptor acceptor, PromotionRequest request) {
+
+    /** The agreed plan, if it has done what the request asks for. */
+    Optional<PromotionPlan> completed() {
+        return acceptor.state().plan().filter(this::fulfils);
+    }
+
+    private boolean fulfils(PromotionPlan plan) {
+        if (!plan.includes(context.self) || !plan.site().equals(request.site())) return false;
+        boolean isUnderWay = plan.epoch() > context.first().state().epoch();
+        if (request.lost().isEmpty())
+            return isUnderWay
+                    || context.votersOutside(request.site()).stream()
+                            .allMatch(plan.members()::isRemoved);
+        SortedSet<NodeId> lost = request.lost().get();
+        return (isUnderWay || !lost.isEmpty()) && lost.stream().allMatch(plan.members()::isRemoved);
+    }
+
+    Optional<String> whyNot() {
+        return request.lost().isPresent()
+                ? whyNoRecovery(request.lost().get())
+                : whyNoPromotion(request.site());
+    }
+
+    private boolean isActive() {
+        return acceptor.mode() == StandbyMessage.Mode.ACTIVE;
+    }
+
+    private Optional<String> whyNoPromotion(String name) {
+        SortedSet<NodeId> members = context.sites().members(name);
+        if (members.isEmpty()) return context.whyNoSite(name);
+        if (!members.contains(context.self)) {
+            String others = NodeId.join(members);
+            return Optional.of(context.self + " is not in site " + name + ": ask one of " + others);
+        }
+        if (isActive() && context.votersOutside(name).isEmpty())
+            return Optional.of("site " + name + " is the primary site already");
+        return Optional.empty();
+    }
+
+    private boolean isInAnotherSite(NodeId node) {
+        return context.siteOf(node).filter(site -> !site.equals(request.site())).isPresent();
+    }
+
+    private Optional<String> whyNoRecovery(SortedSet<NodeId> lost) {
+        if (!context.host.directory().usesPlacement())
+            return Optional.of("the cluster has no placed groups: use 'kvd --sole-survivor'");
+        boolean isPromoted = acceptor.state().epoch() > context.first().state().epoch();
+        if (!isPromoted && context.first().voters().allMatch(this::isInAnotherSite))
+            return Optional.of(
+                    context.self
+                            + " is in a standby site: ask a member of the primary site, or run"
+                            + " 'kvctl standby promote "
+                            + request.site()
+                            + "'");
+        for (NodeId node : lost) {
+            if (context.members().find(node).isEmpty() && !context.members().isRemoved(node))
+                return Optional.of(node + " is not a member");
+            if (context.host.reports().isUp(node))
+                return Optional.of(node + " still answers: stop it, or do not name it as lost");
+        }
+        if (isActive()
+                && context.allGroups(group -> group.engine().leader().isPresent())
+                && context.allPlaced(
+                        (group, set) -> context.host.reports().leader(group, set).isPresent()))
+            return Optional.of("every group has a leader: use 'kvctl member remove'");
+        return Optional.empty();
+    }
+}
