@@ -10,10 +10,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.MultiTxn;
-import io.quorate.client.NotDoneException;
 import io.quorate.client.Placement;
-import io.quorate.client.Txn;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.WatchUpdate;
@@ -32,20 +29,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/** A cluster with placed groups grows, loses a node and drains another, under checked load. */
+/**
+ * A cluster with placed groups grows, loses a node and drains another, under checked load. With
+ * {@code -Dscale.alone=true}, nothing else runs, so no transaction may fail without a fault.
+ */
 @Timeout(480)
 @EmbeddedNodes
 @WithTls
@@ -54,8 +57,21 @@ class ScaleOutIT {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final List<String> KEYSPACES = List.of("a", "b", "c", "d");
 
+    /** In how many groups the wide transfers write, in turn. */
+    private static final List<Integer> WIDTHS = List.of(2, 3, 16);
+
     private final TxnWorkload transfers = new TxnWorkload(KEYSPACES, "txn/", 4);
+
+    /** From six nodes on, it has two groups that share no node, and fourteen others. */
+    private final TxnWorkload wide =
+            new TxnWorkload(
+                    IntStream.range(0, 16).mapToObj(ScaleOutIT::keyspace).toList(), "wide/", 1);
+
+    private final Queue<KvException> failures = new ConcurrentLinkedQueue<>();
+    private volatile boolean isWide;
+    private volatile boolean hasFault;
     private final Map<String, RecordingWriter> writers = new TreeMap<>();
+    private final AtomicLong wideTransfers = new AtomicLong();
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     @Test
@@ -72,6 +88,7 @@ class ScaleOutIT {
                         new RecordingWriter(
                                 LongTimeoutClient.of(cluster.endpoints()).keyspace(name), 1));
             }
+            for (int i = KEYSPACES.size(); i < 14; i++) create(client, i);
             Eventually.holds(() -> transfers.accounts().open(client));
             CompletableFuture<Void> load =
                     CompletableFuture.runAsync(() -> transfer(client), Thread::startVirtualThread);
@@ -87,7 +104,9 @@ class ScaleOutIT {
             }
             load.join();
 
-            for (Placement.Group group : client.placement().status().groups()) {
+            assertEquals(wide.accounts().sum(), wide.accounts().audit(client));
+            for (Placement.Group group :
+                    client.placement().status().groups().subList(0, KEYSPACES.size())) {
                 var writer = Map.of(group.keyspace(), writers.get(group.keyspace()));
                 group.replicas()
                         .forEach(id -> DataAssertions.assertHolds(writer, cluster.node(id)));
@@ -105,10 +124,27 @@ class ScaleOutIT {
         restore(backup);
     }
 
+    private static String keyspace(int index) {
+        return index < KEYSPACES.size() ? KEYSPACES.get(index) : "k" + index;
+    }
+
+    private static void create(KvClient client, int index) {
+        client.keyspaces().createPlaced(keyspace(index), KeyspaceLimits.NONE, 3, "");
+    }
+
     private void transfer(KvClient client) {
         var random = new SplittableRandom(1);
-        while (!isStopped.get()) {
-            transfers.work(client, 1, random);
+        for (int round = 0; !isStopped.get(); round++) {
+            boolean hadFault = hasFault;
+            try {
+                transfers.work(client, 1, random);
+                if (isWide) {
+                    wide.accounts().transfer(client, WIDTHS.get(round % WIDTHS.size()) - 1, random);
+                    wideTransfers.incrementAndGet();
+                }
+            } catch (KvException why) {
+                if (!hadFault && !hasFault) failures.add(why);
+            }
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
@@ -125,44 +161,27 @@ class ScaleOutIT {
         awaitRest(
                 cluster,
                 client,
-                "two replicas on each of six members",
+                "seven replicas on each of six members",
                 status ->
                         status.members().size() == 6
                                 && status.members().stream()
-                                        .allMatch(its -> status.groupsOn(its.id()).size() == 2));
+                                        .allMatch(its -> status.groupsOn(its.id()).size() == 7));
 
-        // Balance does not need groups that share no node, so the test makes two.
-        client.placement().pause();
-        Placement.Status status = awaitRest(cluster, client, "no move", _ -> true);
-        List<String> taken = status.groups().getFirst().replicas();
-        Placement.Group other = status.groups().getLast();
-        var free = new ArrayList<>(status.members().stream().map(Placement.Member::id).toList());
-        free.removeAll(taken);
-        free.removeAll(other.replicas());
-        for (String shared : other.replicas()) {
-            if (taken.contains(shared))
-                cluster.kvctl(
-                        0,
-                        "group",
-                        "move",
-                        other.keyspace(),
-                        shared,
-                        free.removeFirst(),
-                        "--wait",
-                        "--timeout",
-                        "1m");
-        }
-        awaitRest(
-                cluster,
-                client,
-                "two groups without a common member",
-                now -> Collections.disjoint(taken, now.groups().getLast().replicas()));
+        create(client, 14);
+        create(client, 15);
+        List<Placement.Group> last = client.placement().status().groups().subList(14, 16);
+        assertTrue(
+                Collections.disjoint(last.getFirst().replicas(), last.getLast().replicas()),
+                last::toString);
+        Eventually.holds(() -> wide.accounts().open(client));
+        isWide = true;
+        awaitRest(cluster, client, "wide transfers", _ -> true);
     }
 
     /** A member that lacks a group forwards its calls, or redirects them. */
     private static void requireAnyMemberServes(LocalCluster cluster, KvClient client) {
         Bytes key = Bytes.utf8("where");
-        for (String name : List.of("a", "d")) {
+        for (String name : List.of(keyspace(14), keyspace(15))) {
             KvClient there = client.exactlyOnce().keyspace(name);
             long revision = there.put(key, Bytes.utf8(name)).header().revision();
             for (KvdNode node : cluster.nodes()) {
@@ -185,34 +204,9 @@ class ScaleOutIT {
         }
     }
 
-    private static void commitInSixteenGroups(KvClient client) {
-        Bytes key = Bytes.utf8("wide");
-        Txn put = Txn.when().then(Txn.put(key, key));
-        var names = new ArrayList<>(KEYSPACES);
-        MultiTxn txn = MultiTxn.in(names.getFirst(), put);
-        while (names.size() < 16) {
-            names.add("wide" + names.size());
-            client.keyspaces().createPlaced(names.getLast(), KeyspaceLimits.NONE, 3, "");
-        }
-        for (String name : names.subList(1, names.size())) txn = txn.and(name, put);
-        MultiTxn whole = txn;
-        Eventually.holds(() -> assertTrue(isCommitted(client, whole)));
-        for (String name : names)
-            assertEquals(
-                    Optional.of(key), client.keyspace(name).get(key).kv().map(KeyValue::value));
-    }
-
-    /** A transaction may be aborted while the planner moves a leader. */
-    private static boolean isCommitted(KvClient client, MultiTxn txn) {
-        try {
-            return client.exactlyOnce().txn(txn).succeeded();
-        } catch (NotDoneException aborted) {
-            return false;
-        }
-    }
-
     private void shrink(LocalCluster cluster, KvClient client) {
-        client.placement().resume();
+        assertNoAbortsIfAlone(cluster, 0);
+        hasFault = true;
         cluster.node("n4").kill();
         awaitRest(
                 cluster,
@@ -220,6 +214,8 @@ class ScaleOutIT {
                 "no replica on the dead n4",
                 status -> status.groupsOn("n4").isEmpty());
         cluster.changeMembers("member", "remove", "n4");
+        hasFault = false;
+        double aborts = aborts(cluster);
 
         Eventually.refused(
                 "member drain",
@@ -231,10 +227,25 @@ class ScaleOutIT {
                 "no replica on the drained n5",
                 status -> status.groupsOn("n5").isEmpty());
         Eventually.holds(() -> assertEquals(1, cluster.node("n5").metric("quorate_groups_held")));
+        assertNoAbortsIfAlone(cluster, aborts);
+    }
+
+    /** The client repeats an aborted transaction, so only the nodes can tell of a timeout. */
+    private static double aborts(LocalCluster cluster) {
+        return cluster.nodes().stream()
+                .filter(KvdNode::isAlive)
+                .mapToDouble(node -> node.metric("quorate_transactions_aborted_total"))
+                .sum();
+    }
+
+    private void assertNoAbortsIfAlone(LocalCluster cluster, double before) {
+        if (!Boolean.getBoolean("scale.alone")) return;
+        assertEquals(List.of(), List.copyOf(failures));
+        assertEquals(before, aborts(cluster), "aborted transactions");
     }
 
     /** Waits until a condition holds with three copies and no move, and the load gets through. */
-    private Placement.Status awaitRest(
+    private void awaitRest(
             LocalCluster cluster,
             KvClient client,
             String what,
@@ -262,7 +273,12 @@ class ScaleOutIT {
         long before = transfers.transfers();
         cluster.node("n1")
                 .await(DEADLINE, "commits transfers", () -> transfers.transfers() > before + 3);
-        return seen.get();
+        long wideBefore = wideTransfers.get();
+        cluster.node("n1")
+                .await(
+                        DEADLINE,
+                        "commits wide transfers",
+                        () -> !isWide || wideTransfers.get() > wideBefore + WIDTHS.size());
     }
 
     private void restore(String backup) {
@@ -273,14 +289,14 @@ class ScaleOutIT {
             cluster.node("n1").await(DEADLINE, "has the accounts' sum", () -> hasSum(client));
             Placement.Status status = client.placement().status();
             for (Placement.Member member : status.members())
-                assertEquals(3, status.groupsOn(member.id()).size(), status::toString);
-            commitInSixteenGroups(client);
+                assertEquals(12, status.groupsOn(member.id()).size(), status::toString);
         }
     }
 
     private boolean hasSum(KvClient client) {
         try {
             assertEquals(transfers.accounts().sum(), transfers.accounts().audit(client));
+            assertEquals(wide.accounts().sum(), wide.accounts().audit(client));
             return true;
         } catch (KvException notYet) {
             return false;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
+import io.quorate.client.Placement;
 import io.quorate.client.Ring;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.Eventually;
@@ -130,6 +131,10 @@ final class BalancedCluster implements AutoCloseable {
 
     Ring ring(KeyspaceKind kind) {
         return client.keyspaces().describe(kind.keyspace()).keyspace().ring().orElseThrow();
+    }
+
+    Placement.Group placedGroup() {
+        return client.placement().status().groups().getFirst();
     }
 
     GroupStatus group(KeyspaceKind kind) {

@@ -12,6 +12,7 @@ enum KeyspaceKind {
     GROUP_1(ConsistencyModel.REGISTER, "", 0),
     RAFT(ConsistencyModel.REGISTER, "--group new --engine raft", 0),
     PAXOS(ConsistencyModel.REGISTER, "--group new --engine paxos", 2),
+    PLACED(ConsistencyModel.REGISTER, "--group new --copies 3", 0),
     SIBLINGS(ConsistencyModel.SIBLINGS, "--replication quorum --conflict siblings", 0),
     LWW(ConsistencyModel.REGISTER, "--replication quorum --conflict lww", 0),
     COUNTER(QuorumSettings.Conflict.COUNTER),
@@ -65,7 +66,9 @@ enum KeyspaceKind {
 
     /** Those that release 0.2.0 has. */
     static List<KeyspaceKind> released() {
-        return Arrays.stream(values()).filter(kind -> !kind.isDataType()).toList();
+        return Arrays.stream(values())
+                .filter(kind -> !kind.isDataType() && kind != PLACED)
+                .toList();
     }
 
     String keyspace() {

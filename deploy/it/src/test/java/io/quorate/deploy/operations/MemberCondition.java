@@ -5,7 +5,12 @@ import java.util.List;
 /** The table of what a member can suffer from, and of what an operator must then see. */
 @SuppressWarnings("ImmutableEnumChecker")
 enum MemberCondition {
-    SOUND("200 ok", "", "\"up\":true(?!.*\"problems\":\\[\")", ""),
+    /** The leader of group 1 reports that a placed group lacks the copy of another member. */
+    SOUND(
+            "200 ok",
+            "",
+            "\"up\":true(?!.*\"problems\":\\[\"(?!counts too few copies[^\"]*\"]))",
+            ""),
     DOWN("no answer", "does not answer", "\"up\":false", "MemberDown", "PeerDisconnected"),
     REFUSED(
             "503 .*lost its data directory.*",
@@ -26,7 +31,7 @@ enum MemberCondition {
 
     /** The alerts that may be true whenever a member does no work. */
     static final List<String> ALERTS_OF_ALL =
-            List.of("MemberLags", "GroupLags", "QuorumKeyspaceDegraded");
+            List.of("MemberLags", "GroupLags", "QuorumKeyspaceDegraded", "TooFewCopies");
 
     /** A pattern for the status and the body of its {@code /readyz}. */
     final String readyz;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.GroupStatus;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Ring;
@@ -78,12 +77,34 @@ final class Operator {
 
     void remove() {
         OperatedMember removed = drawVictim();
+        drain(removed);
         cluster.change("member remove " + removed.id + " --wait");
         retire(removed);
     }
 
     void replace() {
-        replace(drawVictim());
+        OperatedMember old = drawVictim();
+        drain(old);
+        replace(old);
+    }
+
+    private void drain(OperatedMember member) {
+        if (OperatedMember.isThisBuild()) cluster.change("member drain --wait " + member.id);
+    }
+
+    /** A replica of the placed group moves by hand, and then a drain moves its leader's. */
+    void moveReplicas() {
+        List<String> holders = cluster.placedGroup().replicas();
+        String free = draw(cluster.ids().stream().filter(id -> !holders.contains(id)).toList());
+        String move = "group move --wait " + KeyspaceKind.PLACED.keyspace() + " ";
+        assertRefused(
+                move + holders.getFirst() + " " + holders.getLast(), "UNFIT_CHANGE", "already");
+        cluster.change(move + holders.getFirst() + " " + free);
+        load.audit();
+        OperatedMember leader = cluster.member(leader(KeyspaceKind.PLACED));
+        assertRefused("member remove " + leader.id, "WOULD_LOSE_QUORUM", "member drain");
+        drain(leader);
+        cluster.change("member drain --cancel " + leader.id);
     }
 
     private void replace(OperatedMember old) {
@@ -195,11 +216,11 @@ final class Operator {
 
     private void createOnGivenMembers() {
         List<String> chosen = cluster.ids().stream().sorted().skip(2).toList();
-        create(cluster, "placed", "--replication quorum --replicas " + String.join(",", chosen));
-        cluster.change("put key value --keyspace placed --w " + chosen.size());
-        Ring ring = cluster.client.keyspaces().describe("placed").keyspace().ring().orElseThrow();
+        create(cluster, "chosen", "--replication quorum --replicas " + String.join(",", chosen));
+        cluster.change("put key value --keyspace chosen --w " + chosen.size());
+        Ring ring = cluster.client.keyspaces().describe("chosen").keyspace().ring().orElseThrow();
         assertEquals(chosen, ring.replicas().stream().sorted().toList());
-        cluster.change("keyspace delete placed");
+        cluster.change("keyspace delete chosen");
     }
 
     private void alterAll(List<KeyspaceKind> rings, Function<KeyspaceKind, String> options) {
@@ -379,9 +400,14 @@ final class Operator {
     private String leader(KeyspaceKind kind) {
         return Eventually.get(
                 () -> {
-                    GroupStatus group = cluster.group(kind);
-                    assertTrue(cluster.ids().contains(group.leader()), group::toString);
-                    return group.leader();
+                    String leader =
+                            kind == KeyspaceKind.PLACED
+                                    ? cluster.placedGroup().leader()
+                                    : cluster.group(kind).leader();
+                    assertTrue(
+                            cluster.ids().contains(leader),
+                            () -> kind + " is led by '" + leader + "'");
+                    return leader;
                 });
     }
 

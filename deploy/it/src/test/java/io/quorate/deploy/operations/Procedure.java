@@ -28,6 +28,7 @@ enum Procedure {
     CHANGE_RIGHTS(Operator::changeRights),
     UNAUTHENTICATED(Operator::meetUnauthenticatedCallers),
     ALTER(Operator::alterRings),
+    MOVE_REPLICAS(Operator::moveReplicas),
     REWIND(Operator::rewind),
     SWITCHOVER(Operator::switchOver),
     /** The standbys restart together to finish it, so for a moment no member listens. */
@@ -70,7 +71,8 @@ enum Procedure {
     /**
      * No operation comes twice before all have come. So a cluster keeps four to six members. With
      * TLS, the steps about security come half way, in addition. The rings are always altered early,
-     * so that the other steps meet such rings. A promotion leaves three members, so it is last.
+     * and replicas moved, so that the other steps meet those. A promotion leaves three members, so
+     * it is last.
      */
     static List<Procedure> draw(Random random, int steps) {
         List<Procedure> drawn = new ArrayList<>();
@@ -78,12 +80,13 @@ enum Procedure {
             List<Procedure> all = new ArrayList<>(List.of(values()));
             all.removeAll(OF_SECURITY);
             all.removeAll(OF_DISASTERS);
-            all.remove(ALTER);
+            all.removeAll(List.of(ALTER, MOVE_REPLICAS));
             Collections.shuffle(all, random);
             drawn.addAll(all);
         }
         drawn.subList(steps, drawn.size()).clear();
-        if (OperatedMember.isThisBuild()) drawn.add(Math.min(1, steps), ALTER);
+        if (OperatedMember.isThisBuild())
+            drawn.addAll(Math.min(1, steps), List.of(ALTER, MOVE_REPLICAS));
         if (TestCertificates.isOn()) drawn.addAll(steps / 2, OF_SECURITY);
         if (OperatedMember.isThisBuild()) drawn.addAll(OF_DISASTERS);
         return List.copyOf(drawn);

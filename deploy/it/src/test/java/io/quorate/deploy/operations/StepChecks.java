@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.GroupStatus;
+import io.quorate.client.Placement;
 import io.quorate.client.Ring;
 import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.LoadThrottle;
@@ -65,7 +66,9 @@ final class StepChecks implements AutoCloseable {
                 .findAny();
     }
 
-    /** Each group has exactly the members as its voters, and each ring has all its replicas. */
+    /**
+     * Each ring and placed group has all its replicas, and all members vote in the other groups.
+     */
     private void placement() {
         List<String> ids = cluster.ids().stream().sorted().toList();
         for (KeyspaceKind kind : KeyspaceKind.operated()) {
@@ -76,6 +79,14 @@ final class StepChecks implements AutoCloseable {
                         ring.replicas().size() == ConsistencyModel.COPIES
                                 && ids.containsAll(ring.replicas());
                 assertTrue(isSettled && isWhole, () -> "the members are " + ids + ": " + ring);
+            } else if (kind == KeyspaceKind.PLACED) {
+                Placement.Group group = cluster.placedGroup();
+                assertTrue(
+                        group.move().isEmpty()
+                                && group.learners().isEmpty()
+                                && group.replicas().size() == group.copies()
+                                && ids.containsAll(group.replicas()),
+                        () -> "the members are " + ids + ": " + group);
             } else {
                 GroupStatus group = cluster.group(kind);
                 assertEquals(ids, group.voters().stream().sorted().toList(), group::toString);

@@ -8,9 +8,11 @@ import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.ReleasedDistribution;
@@ -26,6 +28,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,6 +110,38 @@ class ReleasedDataIT {
                     oldKvctl(first, cluster, "--keyspace=apart", "get", "--session", fresh, "k")
                             .expect(1);
             assertTrue(refused.err().contains("use a client that knows groups"), refused::toString);
+            placeAndServe(release, cluster);
+        }
+    }
+
+    /** The release's groups shrink to one copy. Its client is served by the members without it. */
+    private void placeAndServe(String release, LocalCluster cluster) throws IOException {
+        List<String> groups = new ArrayList<>(List.of("apart"));
+        if (KEYSPACES.get(release).contains("ledger")) groups.addAll(List.of("ledger", "votes"));
+        for (String name : groups)
+            Eventually.holds(() -> cluster.kvctl(0, "group", "set-copies", name, "1"));
+        try (var client = LongTimeoutClient.of(cluster.endpoints())) {
+            Eventually.holds(
+                    () ->
+                            assertEquals(
+                                    Collections.nCopies(groups.size(), 1),
+                                    client.placement().status().groups().stream()
+                                            .map(
+                                                    group ->
+                                                            group.move().isPresent()
+                                                                    ? 0
+                                                                    : group.replicas().size())
+                                            .toList()));
+            String holder = client.placement().status().groups().getLast().replicas().getFirst();
+            KvdNode other = cluster.node(holder.equals("n1") ? "n2" : "n1");
+            for (String name : groups.subList(1, groups.size()))
+                assertEquals(
+                        Files.readString(released.resolve(name + ".json")), range(other, name));
+            String there = "--endpoints=" + other.clientAddress();
+            oldKvctl(release, cluster, there, "--keyspace=apart", "put", "k", "placed").expect(0);
+            assertEquals(
+                    "placed\n",
+                    oldKvctl(release, cluster, there, "--keyspace=apart", "get", "k").text());
         }
     }
 
