@@ -59,6 +59,7 @@ final class Cluster implements AutoCloseable {
                                     "--peer-listen=" + cluster.peerAddresses.get(i),
                                     "--http-listen=" + httpAddresses.get(i),
                                     "--initial-cluster=" + cluster.members("")));
+            if (flags.stream().anyMatch(flag -> flag.startsWith("--data-dir="))) command.remove(2);
             for (String flag : flags) command.add(flag.replace(OWN_ID, "n" + i));
             cluster.add(httpAddresses.get(i), command);
         }

@@ -15,18 +15,22 @@ public final class LoopDisk implements AutoCloseable {
     /** The file system syncs nothing by itself, neither periodically nor at a rename. */
     private static final String OPTIONS = "loop,commit=600,noauto_da_alloc";
 
-    private final String xfsIo = RequiredTools.find("xfs_io", "xfsprogs").toString();
     private final Path root;
     private final String image;
     private final Process remover;
 
     /** Makes and mounts an empty one, under a name that no other test uses. */
     public LoopDisk(String name) throws IOException {
+        this(Distribution.freshDirectory(name).resolve("disk"), SIZE);
+    }
+
+    /** Makes an empty one of a size such as 2G, and mounts it at a new directory. */
+    public LoopDisk(Path mountPoint, String size) throws IOException {
         String mkfs = RequiredTools.find("mkfs.ext4", "e2fsprogs").toString();
-        root = Files.createDirectory(Distribution.freshDirectory(name).resolve("disk"));
+        root = Files.createDirectory(mountPoint);
         image = root + ".image";
         remover = Orphans.atTheEnd("umount --lazy \"$1\"; rm \"$1.image\"", root.toString());
-        SystemCommands.run("truncate", "--size", SIZE, image);
+        SystemCommands.run("truncate", "--size", size, image);
         SystemCommands.run(mkfs, "-q", "-F", "-b", "4096", "-m", "0", image);
         RequiredTools.require(SystemCommands.succeeds(mount()), "the right to mount a loop device");
     }
@@ -49,6 +53,7 @@ public final class LoopDisk implements AutoCloseable {
      * EIO. The kernel has this call for its own tests of power cuts.
      */
     public void cutOff() {
+        String xfsIo = RequiredTools.find("xfs_io", "xfsprogs").toString();
         // This name exists only while the image is mounted, so no other file system can be hit.
         SystemCommands.run(xfsIo, "-x", "-c", "shutdown", root.resolve("lost+found").toString());
     }

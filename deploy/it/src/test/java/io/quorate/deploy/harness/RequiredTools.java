@@ -43,7 +43,7 @@ public final class RequiredTools {
     /** Treats the lack of anything else, such as the rights of root, like a missing program. */
     public static void require(boolean isAvailable, String what) {
         expect(isAvailable, what);
-        Assumptions.assumeTrue(isAvailable, what);
+        if (!isAvailable) Assumptions.abort(what);
     }
 
     /** The same for a test that can go on without it, and then leaves a part out. */
