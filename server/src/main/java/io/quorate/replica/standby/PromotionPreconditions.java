@@ -73,6 +73,9 @@ record PromotionPreconditions(
                 && context.allPlaced(
                         (group, set) -> context.host.reports().leader(group, set).isPresent()))
             return Optional.of("every group has a leader: use 'kvctl member remove'");
+        // Without lost members, only an earlier promotion can have left a group without a leader.
+        if (lost.isEmpty() && isActive() && acceptor.state().plan().isEmpty())
+            return Optional.of("name the members that are lost");
         return Optional.empty();
     }
 }

@@ -157,7 +157,8 @@ public final class PromotionOperator {
                     why.contains("primary site already")
                             || why.contains("every group has a leader")
                             || why.contains("no placed groups")
-                            || why.contains("is in a standby site");
+                            || why.contains("is in a standby site")
+                            || why.contains("name the members");
             if (why.contains("--force")) {
                 isForced = true;
                 world.hit(Situation.PROMOTION_WAS_FORCED);

@@ -78,6 +78,7 @@ class LostReplicasIT {
             for (String lost : List.of("n1", "n2")) cluster.node(lost).kill();
             Eventually.refused(
                     "n3 still answers", () -> kvctl(asked, "placement recover n1 n2 n3"));
+            Eventually.refused("name the members", () -> kvctl(asked, "placement recover"));
             Eventually.refused("n9 is not a member", () -> kvctl(asked, "placement recover n9"));
             Eventually.holds(
                     () -> {
