@@ -79,7 +79,8 @@ public final class TestDispatcher {
                         new ReplicaForwarder(
                                 channels,
                                 new NodeReports(() -> 0, _ -> false, 1),
-                                _ -> Optional.empty()),
+                                _ -> Optional.empty(),
+                                _ -> false),
                         List.of());
         router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> true, () -> {}));
         return new Dispatcher(checks, access, router);
