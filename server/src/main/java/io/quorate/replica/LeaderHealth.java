@@ -129,8 +129,16 @@ final class LeaderHealth {
 
     private boolean isUnhealthy(long nowNanos) {
         boolean isFull = !hasSpace && nowNanos - fullSinceNanos >= DISK_FULL_TIMEOUT_NANOS;
-        boolean commitsNothing = nowNanos - committedAtNanos >= COMMIT_TIMEOUT_NANOS;
-        return !isStateIntact.getAsBoolean() || isFull || isStoreStuck(nowNanos) || commitsNothing;
+        return !isStateIntact.getAsBoolean() || isFull || isStuck(nowNanos);
+    }
+
+    private boolean isStuck(long nowNanos) {
+        return isStoreStuck(nowNanos) || nowNanos - committedAtNanos >= COMMIT_TIMEOUT_NANOS;
+    }
+
+    /** Whether the writes in the log make no progress, and may not until somebody frees space. */
+    boolean isStuckWithoutSpace(long nowNanos) {
+        return !hasSpace && isStuck(nowNanos);
     }
 
     /** What the leader should do now. Each attempt to transfer or resign is returned only once. */

@@ -512,9 +512,14 @@ public final class Replica implements GroupReplica {
         for (Timed part : timed) part.tick(nowNanos);
     }
 
-    /** Transfers the leadership if this node cannot do its work. Nobody waits for the result. */
+    /**
+     * Transfers the leadership if this node cannot do its work. Nobody waits for the result. No
+     * caller waits for space on the disk either, since there may be no member to take over.
+     */
     private void transferIfUnhealthy() {
         leaderHealth.leads(nowNanos, engineView.commitIndex(), engineView.lastIndex());
+        if (leaderHealth.isStuckWithoutSpace(nowNanos) && writes.size() > 0)
+            writes.abandon(new Failure.OutcomeUnknown("the leader's disk is full"));
         if (!health.hasHealthyPeer()) return;
         switch (leaderHealth.next(nowNanos, engineView.round())) {
             case LEAD_ON -> {}

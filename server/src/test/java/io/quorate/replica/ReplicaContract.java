@@ -2,6 +2,7 @@ package io.quorate.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.BudgetShare;
@@ -23,6 +24,8 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -270,6 +273,27 @@ abstract class ReplicaContract {
         RecordedWrite taken = cluster.put(leader, "k", "w");
         cluster.runUntil("an answer", taken::isComplete);
         assertTrue(taken.isDone());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteThatAFullDiskHoldsUpEndsAsUnknownAndIsAppliedLater(boolean isInTheStore) {
+        ReplicaCluster cluster = new ReplicaCluster(1, ReplicaLimits.defaults(), this::engine);
+        ReplicaMember only = cluster.leader();
+        cluster.putUntilDone("k", "old");
+        only.stallStore(isInTheStore);
+        only.hangDisk(!isInTheStore);
+        RecordedWrite write = cluster.put(only, "k", "new");
+        cluster.run(100);
+        only.post(new ReplicaInput.JournalSpace(false));
+
+        cluster.runUntil("an answer", write::isComplete);
+        assertInstanceOf(Failure.OutcomeUnknown.class, write.failure().orElseThrow());
+
+        only.stallStore(false);
+        only.hangDisk(false);
+        only.post(new ReplicaInput.JournalSpace(true));
+        cluster.runUntil("the write", () -> only.get("k").equals(Optional.of("new")));
     }
 
     /** etcd-io/etcd#7986. */
