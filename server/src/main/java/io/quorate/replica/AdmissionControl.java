@@ -79,9 +79,13 @@ final class AdmissionControl {
                 : Optional.of(new Failure.StateCorrupt());
     }
 
-    /** Why the leader must refuse writes: it is fenced or corrupt, or replicas have diverged. */
+    /**
+     * Why the leader must refuse writes: it is fenced, corrupt or stuck on a full disk, or replicas
+     * have diverged.
+     */
     Optional<Failure> whyNotWrite() {
         if (fence.isPresent()) return fence;
+        if (leaderHealth.isStuckWithoutSpace()) return Optional.of(new Failure.NoSpace());
         if (engineView.leads() && corruptionChecker.isHealthy() && corruptionChecker.isDiverged()) {
             return Optional.of(new Failure.StatesDiverged());
         }

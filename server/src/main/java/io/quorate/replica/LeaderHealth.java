@@ -49,6 +49,7 @@ final class LeaderHealth {
 
     private boolean isDiskStalled;
     private boolean isStopping;
+    private boolean wasStuck;
     private long fullSinceNanos;
     private long stalledSinceNanos;
     private long commitIndex;
@@ -118,6 +119,7 @@ final class LeaderHealth {
      * expire only while the node leads. The timeout detects a leader that commits nothing.
      */
     void follows(long nowNanos) {
+        wasStuck = false;
         committedAtNanos = nowNanos;
     }
 
@@ -125,6 +127,7 @@ final class LeaderHealth {
     void leads(long nowNanos, long committed, long last) {
         if (committed != commitIndex || committed == last) committedAtNanos = nowNanos;
         commitIndex = committed;
+        wasStuck = isStuck(nowNanos);
     }
 
     private boolean isUnhealthy(long nowNanos) {
@@ -137,8 +140,8 @@ final class LeaderHealth {
     }
 
     /** Whether the writes in the log make no progress, and may not until somebody frees space. */
-    boolean isStuckWithoutSpace(long nowNanos) {
-        return !hasSpace && isStuck(nowNanos);
+    boolean isStuckWithoutSpace() {
+        return !hasSpace && wasStuck;
     }
 
     /** What the leader should do now. Each attempt to transfer or resign is returned only once. */

@@ -518,7 +518,7 @@ public final class Replica implements GroupReplica {
      */
     private void transferIfUnhealthy() {
         leaderHealth.leads(nowNanos, engineView.commitIndex(), engineView.lastIndex());
-        if (leaderHealth.isStuckWithoutSpace(nowNanos) && writes.size() > 0)
+        if (leaderHealth.isStuckWithoutSpace() && writes.size() > 0)
             writes.abandon(new Failure.OutcomeUnknown("the leader's disk is full"));
         if (!health.hasHealthyPeer()) return;
         switch (leaderHealth.next(nowNanos, engineView.round())) {

@@ -289,6 +289,8 @@ abstract class ReplicaContract {
 
         cluster.runUntil("an answer", write::isComplete);
         assertInstanceOf(Failure.OutcomeUnknown.class, write.failure().orElseThrow());
+        if (isInTheStore)
+            assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(delete("k")).failure());
 
         only.stallStore(false);
         only.hangDisk(false);
