@@ -145,9 +145,9 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Registers a replica whose log may have a number of its own. Requests and peers' messages may
-     * name the group. All other inputs name the log, so none that is meant for an earlier replica
-     * of the group reaches this one.
+     * Registers a replica whose log may have a number of its own. Requests, ticks and peers'
+     * messages may name the group. All other inputs name the log, so none that is meant for an
+     * earlier replica of the group reaches this one.
      */
     public void register(GroupId group, GroupId log, GroupReplica replica) {
         var slot = new Slot(replica);
@@ -184,7 +184,9 @@ public final class GroupScheduler implements Mailboxes {
     @Override
     public void post(GroupId group, ReplicaInput input) {
         boolean namesGroup =
-                input instanceof ReplicaInput.FromPeer || input instanceof ReplicaInput.Request;
+                input instanceof ReplicaInput.FromPeer
+                        || input instanceof ReplicaInput.Request
+                        || input instanceof ReplicaInput.Tick;
         Slot slot = slots.get(namesGroup ? logOf(group) : group);
         if (input instanceof ReplicaInput.Persisted(long ticket)) watchdog.persisted(group, ticket);
         if (!(input instanceof ReplicaInput.Request request)) {

@@ -101,6 +101,22 @@ final class GroupSchedulerTest {
         return turns;
     }
 
+    /** A tick is how an idle replica learns that a promotion has frozen its node. */
+    @Test
+    void aTickReachesANumberedReplicaByItsGroupAndAJournalsReplyDoesNot() {
+        var third = new GroupId(3);
+        scheduler.register(
+                third, third.logOf(new NodeId("n1").replica(7)), new Sleeper(third, 1_000));
+        scheduler.pass();
+        turns.clear();
+
+        scheduler.post(third, MAIL);
+        scheduler.post(third, new ReplicaInput.Tick());
+        scheduler.pass();
+
+        assertEquals(List.of("3 [Tick]"), turns);
+    }
+
     @Test
     void aMessageThatNeedsNoTurnGetsNoneButOvertakesNoOtherInput() {
         var check = new ReplicaInput.FromPeer(new NodeId("n2"), new LeadershipCheck.Request(1, 1));
