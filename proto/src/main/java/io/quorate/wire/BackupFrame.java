@@ -1,11 +1,14 @@
 package io.quorate.wire;
 
+import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
@@ -18,7 +21,9 @@ import java.util.Optional;
 /**
  * The container format of a backup file, specified in {@code docs/operators/snapshots.md}. A header
  * is followed by one part for each group: a manifest, and the files that it lists. Version 1 has
- * only the part of group 1. This class does not interpret manifests or files.
+ * only the part of group 1. A backup can also be a directory. One file there has the header and the
+ * manifests, and each group has a file with its content. This class does not interpret manifests or
+ * files.
  */
 public final class BackupFrame {
 
@@ -31,6 +36,9 @@ public final class BackupFrame {
     /** The size of a {@link #sha256} hash. */
     public static final int HASH_BYTES = 32;
 
+    /** The file of a backup directory that has the header and all manifests. */
+    public static final String MANIFESTS_FILE = "manifests";
+
     private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION_ONE_GROUP = 1;
 
@@ -41,6 +49,21 @@ public final class BackupFrame {
     private static final int HASHED_BYTES_MAX = 8 << 20;
 
     private BackupFrame() {}
+
+    /** The file of a backup directory that has the files of one group's snapshot. */
+    public static String contentFile(int group) {
+        return "group-" + group;
+    }
+
+    /** Whether a path is a backup in the form of a directory. */
+    public static boolean isDirectory(Path backup) {
+        return Files.exists(backup.resolve(MANIFESTS_FILE));
+    }
+
+    /** The file with which a backup begins. */
+    public static Path firstFile(Path backup) {
+        return isDirectory(backup) ? backup.resolve(MANIFESTS_FILE) : backup;
+    }
 
     /** A new SHA-256 digest, the hash that backups use throughout. */
     public static MessageDigest sha256() {
@@ -98,15 +121,22 @@ public final class BackupFrame {
         IOException extraBytes();
     }
 
-    /** Reads a backup once, from its beginning to its end. It does not close the stream. */
-    public static final class Reader {
+    /** Reads a backup once, from its beginning to its end. */
+    public static final class Reader implements Closeable {
 
         private final InputStream in;
+        private final Optional<Path> directory;
         private final Errors errors;
         private final Optional<byte[]> groupList;
+        private int manifestsRead;
 
-        public Reader(InputStream in, Errors errors) throws IOException {
+        /** In a directory: the current group's file, once its content is read. */
+        private Optional<InputStream> content = Optional.empty();
+
+        /** {@code in} has the {@link #firstFile} of {@code backup}. The caller closes it. */
+        public Reader(Path backup, InputStream in, Errors errors) throws IOException {
             this.in = in;
+            this.directory = Optional.of(backup).filter(BackupFrame::isDirectory);
             this.errors = errors;
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) throw errors.notABackup();
             int version = readInt();
@@ -135,22 +165,75 @@ public final class BackupFrame {
 
         /** Reads the next group's manifest, which is empty if the group was deleted meanwhile. */
         public byte[] readManifest() throws IOException {
+            endContent();
+            manifestsRead++;
             return readWithHash("manifest");
+        }
+
+        /** Checks that a backup directory has the files of these groups. */
+        public void requireContent(Collection<Integer> groups) throws IOException {
+            if (directory.isEmpty()) return;
+            List<String> missing =
+                    groups.stream()
+                            .map(BackupFrame::contentFile)
+                            .filter(name -> !Files.exists(directory.get().resolve(name)))
+                            .toList();
+            if (!missing.isEmpty()) throw errors.corrupt("it lacks " + String.join(", ", missing));
         }
 
         /** Reads exactly {@code length} bytes of this part's files. The caller verifies them. */
         public void readContent(byte[] into, int length) throws IOException {
-            if (in.readNBytes(into, 0, length) < length) throw errors.corrupt("it is cut short");
+            if (directory.isPresent() && content.isEmpty()) {
+                requireContent(List.of(group()));
+                content =
+                        Optional.of(
+                                Files.newInputStream(
+                                        directory.get().resolve(contentFile(group()))));
+            }
+            if (content.orElse(in).readNBytes(into, 0, length) < length)
+                throw errors.corrupt(
+                        (content.isPresent() ? contentFile(group()) : "it") + " is cut short");
+        }
+
+        /** Passes over this part's files. A directory need not have them. */
+        public void skipContent(long bytes) throws IOException {
+            if (directory.isPresent()) return;
+            byte[] chunk = new byte[1 << 20];
+            for (long left = bytes; left > 0; left -= chunk.length)
+                readContent(chunk, (int) Math.min(chunk.length, left));
+        }
+
+        /** The error for a file of this part whose hash is wrong. */
+        public IOException damaged(String file) {
+            String where = directory.isPresent() ? " in " + contentFile(group()) : "";
+            return errors.corrupt("its file " + file + where + " is damaged");
+        }
+
+        private int group() {
+            return manifestsRead == 1 ? 1 : otherGroups().get(manifestsRead - 2);
+        }
+
+        private void endContent() throws IOException {
+            if (content.isPresent() && content.get().read() >= 0)
+                throw errors.corrupt(contentFile(group()) + " is too long");
+            close();
         }
 
         /** Checks that nothing follows the last part. */
         public void requireEnd() throws IOException {
+            endContent();
             if (in.read() >= 0) throw errors.extraBytes();
         }
 
+        @Override
+        public void close() throws IOException {
+            if (content.isPresent()) content.get().close();
+            content = Optional.empty();
+        }
+
         private int readInt() throws IOException {
-            byte[] bytes = new byte[Integer.BYTES];
-            readContent(bytes, bytes.length);
+            byte[] bytes = in.readNBytes(Integer.BYTES);
+            if (bytes.length < Integer.BYTES) throw errors.corrupt("it is cut short");
             return ByteBuffer.wrap(bytes).getInt();
         }
 

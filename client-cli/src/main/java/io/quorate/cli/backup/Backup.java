@@ -11,22 +11,27 @@ import io.quorate.client.MemberStatus;
 import io.quorate.client.core.Reason;
 import io.quorate.wire.BackupFrame;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * Writes a backup. It first snapshots all consensus groups, so that no cross-group transaction is
@@ -59,11 +64,18 @@ final class Backup {
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
 
+    /** How many groups are downloaded into a directory at once. */
+    private static final int DOWNLOADS_MAX = 4;
+
+    private interface GroupTask {
+        void run(int group) throws IOException;
+    }
+
     private final KvClient client;
     private final List<String> endpoints;
     private final OnFlaw unconfirmed;
     private final OnFlaw torn;
-    private final SortedMap<Integer, SavedSnapshot> saved = new TreeMap<>();
+    private final SortedMap<Integer, SavedSnapshot> saved = new ConcurrentSkipListMap<>();
 
     private final CopyOnWriteArrayList<String> doubts = new CopyOnWriteArrayList<>();
     private volatile List<MemberStatuses.Row> members = List.of();
@@ -104,15 +116,54 @@ final class Backup {
             takeConsensusGroups(snapshots);
             BackupPart first = snapshots.first();
             BackupFrame.writeHead(out, first.otherGroups().keySet());
-            write(Groups.FIRST, snapshots.remove(Groups.FIRST), out);
-            for (var other : first.otherGroups().entrySet()) {
-                int group = other.getKey();
-                if (first.rings().contains(group))
-                    write(group, takeRing(group, other.getValue()), out);
-                else write(group, stillHeld(group, other.getValue(), snapshots), out);
-            }
+            for (int group : groupsOf(first)) write(group, next(group, first, snapshots), out, out);
         }
         out.flush();
+    }
+
+    /** Fills an empty directory with a file for each group, and then one with all manifests. */
+    void writeTo(Path directory) throws IOException {
+        try (var snapshots = new GroupSnapshots()) {
+            takeConsensusGroups(snapshots);
+            BackupPart first = snapshots.first();
+            Map<Integer, ByteArrayOutputStream> manifests = new LinkedHashMap<>();
+            groupsOf(first).forEach(group -> manifests.put(group, new ByteArrayOutputStream()));
+            runAtOnce(
+                    manifests.keySet(),
+                    DOWNLOADS_MAX,
+                    group ->
+                            PrivateFiles.write(
+                                    directory.resolve(BackupFrame.contentFile(group)),
+                                    out ->
+                                            write(
+                                                    group,
+                                                    next(group, first, snapshots),
+                                                    manifests.get(group),
+                                                    out)));
+            PrivateFiles.write(
+                    directory.resolve(BackupFrame.MANIFESTS_FILE),
+                    out -> {
+                        BackupFrame.writeHead(out, first.otherGroups().keySet());
+                        for (ByteArrayOutputStream manifest : manifests.values())
+                            manifest.writeTo(out);
+                    });
+        }
+    }
+
+    /** All groups and rings, in the order of the backup. */
+    private static List<Integer> groupsOf(BackupPart first) {
+        return Stream.concat(Stream.of(Groups.FIRST), first.otherGroups().keySet().stream())
+                .toList();
+    }
+
+    /** The snapshot to write for a group or ring; empty if it was deleted. */
+    private Optional<HeldSnapshot> next(int group, BackupPart first, GroupSnapshots snapshots)
+            throws IOException {
+        if (group == Groups.FIRST) return snapshots.remove(group);
+        String keyspace = first.otherGroups().get(group);
+        return first.rings().contains(group)
+                ? takeRing(group, keyspace)
+                : stillHeld(group, keyspace, snapshots);
     }
 
     /**
@@ -138,16 +189,17 @@ final class Backup {
         }
     }
 
-    private void write(int group, Optional<HeldSnapshot> taken, OutputStream out)
+    private void write(
+            int group, Optional<HeldSnapshot> taken, OutputStream manifests, OutputStream content)
             throws IOException {
         if (taken.isEmpty()) {
-            BackupFrame.writeEnded(out);
+            BackupFrame.writeEnded(manifests);
             return;
         }
         try (HeldSnapshot held = taken.get()) {
             held.doubt().ifPresent(doubts::add);
             requireUpToDate(doubts);
-            saved.put(group, held.writeTo(out));
+            saved.put(group, held.writeTo(manifests, content));
         }
     }
 
@@ -188,7 +240,13 @@ final class Backup {
         var groups = new TreeSet<>(known.keySet());
         groups.add(Groups.FIRST);
         try (var pause = new TxnPause(client, groups, pauseMax)) {
-            takeConcurrently(groups, known, snapshots);
+            runAtOnce(
+                    groups,
+                    groups.size(),
+                    group -> {
+                        if (group == Groups.FIRST) takeFirst(groups.size(), snapshots);
+                        else take(group, known.get(group), groups.size(), snapshots);
+                    });
             snapshots.retain(snapshots.others().keySet());
             for (var other : snapshots.others().entrySet()) {
                 if (!known.containsKey(other.getKey()))
@@ -198,20 +256,26 @@ final class Backup {
         }
     }
 
-    /** Takes the groups' snapshots concurrently, waits for all, and throws the first failure. */
-    private void takeConcurrently(
-            Set<Integer> groups, Map<Integer, String> keyspaces, GroupSnapshots snapshots)
+    /**
+     * Runs a task for each group, so many at once. After a failure it begins no more, and throws.
+     */
+    private static void runAtOnce(Set<Integer> groups, int threadsMax, GroupTask task)
             throws IOException {
         List<Future<?>> results = new ArrayList<>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        var hasFailed = new AtomicBoolean();
+        try (var threads = Executors.newFixedThreadPool(threadsMax, Thread.ofVirtual().factory())) {
             for (int group : groups) {
-                Callable<Integer> task =
+                Callable<Integer> call =
                         () -> {
-                            if (group == Groups.FIRST) takeFirst(groups.size(), snapshots);
-                            else take(group, keyspaces.get(group), groups.size(), snapshots);
-                            return group;
+                            try {
+                                if (!hasFailed.get()) task.run(group);
+                                return group;
+                            } catch (IOException | RuntimeException failed) {
+                                hasFailed.set(true);
+                                throw failed;
+                            }
                         };
-                results.add(threads.submit(task));
+                results.add(threads.submit(call));
             }
         }
         for (Future<?> result : results) {

@@ -7,6 +7,7 @@ import io.quorate.wire.BackupFrame;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Checks every byte of a backup file. */
+/** Checks every byte of a backup file or directory. */
 final class BackupFile {
 
     private static final int BUFFER_BYTES = 1 << 20;
@@ -50,14 +51,22 @@ final class BackupFile {
     }
 
     /**
-     * Reads and checks the whole file, and returns the snapshots by group.
+     * Reads and checks the whole backup, and returns the snapshots by group. {@code in} has its
+     * first file.
      *
      * @throws CorruptException if the file differs from what was saved
      */
-    static SortedMap<Integer, SavedSnapshot> check(InputStream in) throws IOException {
-        var from = new BackupFrame.Reader(in, new Errors());
+    static SortedMap<Integer, SavedSnapshot> check(Path backup, InputStream in) throws IOException {
+        try (var from = new BackupFrame.Reader(backup, in, new Errors())) {
+            return check(from);
+        }
+    }
+
+    private static SortedMap<Integer, SavedSnapshot> check(BackupFrame.Reader from)
+            throws IOException {
         List<Integer> groups = new ArrayList<>(List.of(Groups.FIRST));
         groups.addAll(from.otherGroups());
+        from.requireContent(groups);
         var snapshots = new TreeMap<Integer, SavedSnapshot>();
         for (int group : groups) {
             byte[] manifest = from.readManifest();
@@ -79,8 +88,6 @@ final class BackupFile {
             digest.update(buffer, 0, read);
             left -= read;
         }
-        if (!Arrays.equals(digest.digest(), file.hash())) {
-            throw new CorruptException("its file " + file.name() + " is damaged");
-        }
+        if (!Arrays.equals(digest.digest(), file.hash())) throw from.damaged(file.name());
     }
 }

@@ -105,6 +105,7 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
         return new IOException(
                 "without a majority, the member cannot apply the log of the keyspace '"
                         + keyspace
-                        + "': bring a majority back, or use 'kvd --sole-survivor' first");
+                        + "': bring a majority back, or first use 'kvd --sole-survivor' or, with"
+                        + " placement, 'kvctl placement recover'");
     }
 }

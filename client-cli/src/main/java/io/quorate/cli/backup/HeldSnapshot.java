@@ -55,10 +55,10 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
     }
 
     /** Downloads the snapshot, and writes it as a part of a {@link BackupFile}. */
-    SavedSnapshot writeTo(OutputStream out) throws IOException {
+    SavedSnapshot writeTo(OutputStream manifests, OutputStream content) throws IOException {
         SavedSnapshot snapshot = SavedSnapshot.of(manifest());
-        BackupFrame.writeWithHash(out, manifest());
-        for (int i = 0; i < snapshot.files().size(); i++) copy(i, snapshot.files().get(i), out);
+        BackupFrame.writeWithHash(manifests, manifest());
+        for (int i = 0; i < snapshot.files().size(); i++) copy(i, snapshot.files().get(i), content);
         return snapshot;
     }
 

@@ -10,6 +10,7 @@ import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
+import io.quorate.wire.BackupFrame;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,16 +19,11 @@ import picocli.CommandLine.Parameters;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +40,8 @@ import java.util.SortedMap;
             "        answers has, and warns that acknowledged writes may be missing. Only you can",
             "        read FILE. Transactions across groups pause for a moment, so that FILE has",
             "        all parts of each or none.",
-            "status  checks every byte of FILE and prints which revision it holds.",
+            "status  checks every byte of FILE, or of a directory, and prints which revision it",
+            "        holds.",
             "",
             "With '-' as FILE, save writes the backup to standard output and its report to",
             "standard error, and status reads standard input. Keep the output only after exit",
@@ -57,14 +54,11 @@ import java.util.SortedMap;
             "",
             "Examples:",
             "  kvctl snapshot save backup.qs",
+            "  kvctl snapshot save --directory backup",
             "  kvctl snapshot save - | gzip > backup.qs.gz",
             "  kvctl snapshot status backup.qs -o json"
         })
 public final class SnapshotCommand extends Subcommand {
-
-    /** The permissions of a backup file: owner only, because it holds the whole store. */
-    private static final Set<PosixFilePermission> OWNER_ONLY =
-            PosixFilePermissions.fromString("rw-------");
 
     private static final String NOT_UP_TO_DATE =
             "no majority confirmed that this is the latest state, so acknowledged writes may be"
@@ -97,6 +91,13 @@ public final class SnapshotCommand extends Subcommand {
                             + " while a group has no majority.")
     private boolean allowsTorn;
 
+    @Option(
+            names = "--directory",
+            description =
+                    "With save: make FILE a directory, with a file for each group. Several groups"
+                            + " are saved at once. A restoring member needs no placed groups of others.")
+    private boolean isDirectory;
+
     @Override
     public Set<SharedOption> uses() {
         return action == Action.status
@@ -110,6 +111,8 @@ public final class SnapshotCommand extends Subcommand {
             throw usageError("only 'save' takes --up-to-date");
         if (allowsTorn && action == Action.status)
             throw usageError("only 'save' takes --allow-torn");
+        if (isDirectory && (action == Action.status || isStream()))
+            throw usageError("only 'save' to a path takes --directory");
         if (action == Action.status) return status();
         if (!isStream()) return save(client);
         if (streams().outIsTerminal())
@@ -127,7 +130,8 @@ public final class SnapshotCommand extends Subcommand {
         }
         Path temp = TempFileName.of(file);
         try {
-            Files.createFile(temp, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+            if (isDirectory) PrivateFiles.createDirectory(temp);
+            else PrivateFiles.createFile(temp);
         } catch (IOException nowhere) {
             String why = file + " cannot be created: " + FileErrors.reason(nowhere);
             throw new IOException(why + "; nothing was saved", nowhere);
@@ -135,7 +139,7 @@ public final class SnapshotCommand extends Subcommand {
         try {
             return save(client, Optional.of(temp));
         } finally {
-            Files.deleteIfExists(temp);
+            PrivateFiles.delete(temp);
         }
     }
 
@@ -184,9 +188,11 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     private void writeFile(Backup backup, Path temp) throws IOException {
-        try (var channel = FileChannel.open(temp, StandardOpenOption.WRITE)) {
-            backup.writeTo(Channels.newOutputStream(channel));
-            channel.force(true);
+        if (isDirectory) {
+            backup.writeTo(temp);
+            Directories.fsyncParentOf(temp.resolve(BackupFrame.MANIFESTS_FILE));
+        } else {
+            PrivateFiles.write(temp, backup::writeTo);
         }
         Files.move(temp, file);
     }
@@ -201,9 +207,10 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     private int status() throws IOException {
-        if (!isStream()) FileErrors.checkIsNoDirectory(file);
-        try (InputStream in = isStream() ? streams().in() : Files.newInputStream(file)) {
-            var checked = BackupFile.check(new BufferedInputStream(in, 1 << 20));
+        Path first = BackupFrame.firstFile(file);
+        if (!isStream()) FileErrors.checkIsNoDirectory(first);
+        try (InputStream in = isStream() ? streams().in() : Files.newInputStream(first)) {
+            var checked = BackupFile.check(file, new BufferedInputStream(in, 1 << 20));
             streams().line(report(checked, "sound", Optional.empty()));
             return ExitCode.DONE;
         } catch (SavedSnapshot.CorruptException why) {

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ class SavedSnapshotTest {
     }
 
     private static SortedMap<Integer, SavedSnapshot> check(byte[] bytes) throws IOException {
-        return BackupFile.check(new ByteArrayInputStream(bytes));
+        return BackupFile.check(Path.of("-"), new ByteArrayInputStream(bytes));
     }
 
     @Test

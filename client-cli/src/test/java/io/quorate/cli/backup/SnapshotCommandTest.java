@@ -17,6 +17,8 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,10 +184,44 @@ final class SnapshotCommandTest {
     }
 
     @Test
-    void aCorruptDownloadIsNotSaved() throws IOException {
+    void aDirectoryHasAFileForEachGroupAndEachIsChecked() throws IOException {
+        cluster.snapshotContent = new byte[] {1, 2, 3};
+        cluster.snapshotsAreTorn = true;
+        KvctlRun saved = save("--directory", "--allow-torn");
+        assertEquals(0, saved.code(), saved.err());
+        assertEquals(saved.out().replace("saved", "sound"), status().out());
+        assertEquals(0, cluster.snapshotsHeld.get());
+        Path second = file().resolve("group-2");
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(second)));
+
+        Map<String, byte[]> faults =
+                Map.of(
+                        "group-2 is damaged",
+                        new byte[3],
+                        "group-2 is cut short",
+                        new byte[] {1, 2},
+                        "group-2 is too long",
+                        new byte[] {1, 2, 3, 4});
+        for (var fault : faults.entrySet()) {
+            Files.write(second, fault.getValue());
+            assertTrue(status().err().contains(fault.getKey()), status()::err);
+        }
+        Files.delete(second);
+        assertTrue(status().err().contains("it lacks group-2"), status()::err);
+        assertEquals(1, save("--directory").code());
+    }
+
+    private KvctlRun status() {
+        return KvctlRun.kvctl("snapshot", "status", file().toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--up-to-date", "--directory"})
+    void aCorruptDownloadIsNotSaved(String option) throws IOException {
         cluster.snapshotContent = new byte[] {1};
         cluster.snapshotsArriveDamaged = true;
-        KvctlRun failed = save();
+        KvctlRun failed = save(option);
         assertEquals(5, failed.code());
         assertTrue(failed.err().contains("arrived damaged"), failed.err());
         try (var left = Files.list(directory)) {

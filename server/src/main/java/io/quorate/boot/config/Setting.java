@@ -71,9 +71,9 @@ enum Setting {
     RESTORE_FROM(
             Group.CLUSTER,
             "FILE",
-            "Begin a new cluster with the data in this file from `kvctl snapshot save`. Give every"
-                    + " member of --initial-cluster the same file and an empty --data-dir. Leave"
-                    + " the flag out after the first start."),
+            "Begin a new cluster with the data in this file or directory from `kvctl snapshot"
+                    + " save`. Give every member of --initial-cluster the same backup and an empty"
+                    + " --data-dir. Leave the flag out after the first start."),
     NEW_CLUSTER_WAIT(
             Group.CLUSTER,
             "DURATION",

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a backup file from {@code kvctl snapshot save}. It has a header, and one part for each
- * group, which is a manifest and the files that it lists. {@code docs/operators/snapshots.md}
- * describes the format. It is read once, from beginning to end.
+ * Reads a backup file or directory from {@code kvctl snapshot save}. It has a header, and one part
+ * for each group, which is a manifest and the files that it lists. {@code
+ * docs/operators/snapshots.md} describes the format. It is read once, from beginning to end.
  */
 final class BackupReader implements AutoCloseable {
 
@@ -76,7 +76,7 @@ final class BackupReader implements AutoCloseable {
     private BackupReader(Path file, InputStream in) throws IOException {
         this.file = file;
         this.in = in;
-        this.frame = new BackupFrame.Reader(in, new Errors(file));
+        this.frame = new BackupFrame.Reader(file, in, new Errors(file));
         this.first = decode(Bytes.wrap(frame.readManifest()));
         this.name = frame.name().map(Bytes::wrap).orElse(first.id());
     }
@@ -86,8 +86,11 @@ final class BackupReader implements AutoCloseable {
      * InvalidBackupException} if it is corrupt or not a snapshot.
      */
     static BackupReader open(Path file) throws IOException {
+        if (Files.isDirectory(file) && !BackupFrame.isDirectory(file))
+            throw new InvalidBackupException(
+                    file, "it is a directory without the file " + BackupFrame.MANIFESTS_FILE);
         try {
-            return read(file, Files.newInputStream(file));
+            return read(file, Files.newInputStream(BackupFrame.firstFile(file)));
         } catch (NoSuchFileException missing) {
             throw new InvalidBackupException(file, "the file does not exist");
         }
@@ -140,6 +143,11 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
+    /** Checks that a backup directory has the files of these groups and rings. */
+    void requireContent(List<KeyspaceLocation> own) throws IOException {
+        frame.requireContent(own.stream().map(location -> location.group().value()).toList());
+    }
+
     /** The next group's manifest; empty if that group was deleted during the backup. */
     Optional<Manifest> next() throws IOException {
         Bytes encoded = Bytes.wrap(frame.readManifest());
@@ -160,9 +168,7 @@ final class BackupReader implements AutoCloseable {
         directories.begin(manifest);
         for (int i = 0; i < manifest.files().size(); i++) {
             SnapshotFile next = manifest.files().get(i);
-            if (!copy(directories, name, i, next)) {
-                throw new InvalidBackupException(file, "its file " + next.name() + " is damaged");
-            }
+            if (!copy(directories, name, i, next)) throw frame.damaged(next.name());
         }
 
         Optional<String> why = directories.finish(name);
@@ -173,11 +179,7 @@ final class BackupReader implements AutoCloseable {
 
     /** Reads past the backup's current section, which is for other nodes. */
     void skipPart(Manifest manifest) throws IOException {
-        byte[] chunk = new byte[CHUNK_BYTES];
-        for (SnapshotFile next : manifest.files()) {
-            for (long left = next.bytes(); left > 0; left -= CHUNK_BYTES)
-                frame.readContent(chunk, (int) Math.min(CHUNK_BYTES, left));
-        }
+        frame.skipContent(manifest.files().stream().mapToLong(SnapshotFile::bytes).sum());
     }
 
     private boolean copy(StateDirectories directories, Bytes name, int index, SnapshotFile next)
@@ -193,6 +195,8 @@ final class BackupReader implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        in.close();
+        try (in) {
+            frame.close();
+        }
     }
 }

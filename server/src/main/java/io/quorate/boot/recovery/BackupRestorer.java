@@ -175,6 +175,8 @@ final class BackupRestorer {
             List<KeyspaceLocation> locations = first.directory().locations();
             backup.requireAllGroups(locations);
             requireRoom(first.directory());
+            backup.requireContent(
+                    locations.stream().filter(its -> its.replicaOn(self).isPresent()).toList());
             for (KeyspaceLocation location : locations) {
                 Optional<Manifest> part = backup.next();
                 if (part.isEmpty()) delete(location, first, directories);

@@ -20,7 +20,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -75,6 +78,28 @@ public final class BackupFiles {
             else out.write(part, headBytes, part.length - headBytes);
         }
         return bytes.toByteArray();
+    }
+
+    /** Writes a backup directory of groups 1, 2 and so on, with the content of only some. */
+    static void writeDirectory(Path directory, List<byte[]> parts, int... present)
+            throws IOException {
+        Files.createDirectories(directory);
+        byte[][] heads = new byte[parts.size()][];
+        int headBytes = "QUORATES".length() + Integer.BYTES;
+        for (int i = 0; i < heads.length; i++) {
+            int manifestBytes = ByteBuffer.wrap(parts.get(i)).getInt(headBytes);
+            heads[i] =
+                    Arrays.copyOf(
+                            parts.get(i),
+                            headBytes + Integer.BYTES + manifestBytes + ContentHash.BYTES);
+        }
+        Files.write(directory.resolve("manifests"), ofGroups(1, heads));
+        for (int group : present) {
+            byte[] part = parts.get(group - 1);
+            Files.write(
+                    directory.resolve("group-" + group),
+                    Arrays.copyOfRange(part, heads[group - 1].length, part.length));
+        }
     }
 
     private static void writeChecksummed(DataOutputStream out, byte[] content) throws IOException {

@@ -259,7 +259,10 @@ class BackupRestorerTest {
 
     /** Group 1, which names the keyspaces 'orders' and 'drafts', and the group of the first. */
     private List<byte[]> savedGroups() throws IOException {
-        var route = new Route.InGroup(EngineKind.RAFT, Members.NONE);
+        return savedGroups(new Route.InGroup(EngineKind.RAFT, Members.NONE));
+    }
+
+    private List<byte[]> savedGroups(Route route) throws IOException {
         try (StateDirectories first = shelf("first");
                 StateDirectories second = shelf("second")) {
             var state = new KeyValueMachine(first.live(), 0);
@@ -331,6 +334,28 @@ class BackupRestorerTest {
         Files.write(file, Arrays.copyOf(whole, whole.length - Integer.BYTES - ContentHash.BYTES));
         assertRefused(restoring("n1"), "it is cut short");
         assertIsAsGoodAsNew("n1");
+    }
+
+    @Test
+    void aNodeNeedsOnlyItsOwnFilesOfADirectory() throws Exception {
+        var parts =
+                new ArrayList<>(
+                        savedGroups(
+                                Route.InGroup.placedOn(
+                                        EngineKind.RAFT,
+                                        1,
+                                        List.of(new NodeId("old")),
+                                        List.of())));
+        parts.add(parts.getLast());
+        file = Files.createDirectory(directory.resolve("backup"));
+        assertRefused(restoring("n1"), "it is a directory without the file manifests");
+        BackupFiles.writeDirectory(file, parts, 1);
+        assertRefused(restoring("n1"), "it lacks group-2");
+        assertIsAsGoodAsNew("n1");
+
+        BackupFiles.writeDirectory(file, parts, 1, 2);
+        ClusterIdResolver.resolve(restoring("n1"));
+        assertEquals(List.of("2"), names(directory.resolve("n1/groups")));
     }
 
     private static void assertRefused(KvdConfig config, String why) {

@@ -1,0 +1,56 @@
+package io.quorate.cli.backup;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/**
+ * Makes the files of a backup. Only their owner can read them, because they hold the whole store.
+ */
+final class PrivateFiles {
+
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private PrivateFiles() {}
+
+    static void createFile(Path file) throws IOException {
+        Files.createFile(file, permissions("rw-------"));
+    }
+
+    static void createDirectory(Path directory) throws IOException {
+        Files.createDirectory(directory, permissions("rwx------"));
+    }
+
+    private static FileAttribute<Set<PosixFilePermission>> permissions(String text) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+    }
+
+    /** Writes a file that is empty or missing, and fsyncs it. */
+    static void write(Path file, Content content) throws IOException {
+        if (Files.notExists(file)) createFile(file);
+        try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            content.writeTo(Channels.newOutputStream(channel));
+            channel.force(true);
+        }
+    }
+
+    /** Deletes a file, or a directory with its files, if it exists. */
+    static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            try (var files = Files.newDirectoryStream(path)) {
+                for (Path file : files) Files.delete(file);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+}
