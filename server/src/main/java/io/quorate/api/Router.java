@@ -219,10 +219,10 @@ public final class Router {
         boolean isStream = spec.method().getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
         boolean isRead = isStream || spec.is(MethodSpec.Trait.READ_ONLY);
         boolean isForAnyReplica = isRead && !spec.is(MethodSpec.Trait.AT_LEADER);
-        if (RedirectHeader.isIn(headers)
-                && !isStream
-                && replicas.redirects(ofGroup.group(), placed, isForAnyReplica))
-            throw replicas.redirect(placed, ofGroup);
+        if (RedirectHeader.isIn(headers) && !isStream) {
+            var redirect = replicas.redirect(placed, isForAnyReplica, ofGroup);
+            if (redirect.isPresent()) throw redirect.get();
+        }
         return replicas.forward(call, isRead, placed, ofGroup);
     }
 
@@ -232,7 +232,8 @@ public final class Router {
         if (placed.isEmpty()) return;
         throw spec.is(MethodSpec.Trait.OF_MEMBER)
                 ? errors(group).noReplica(placed.get().nodes())
-                : replicas.redirect(placed.get(), errors(group));
+                : replicas.redirect(placed.get(), false, errors(group))
+                        .orElseGet(() -> errors(group).of(new Failure.NotLeader(Optional.empty())));
     }
 
     /** The replica set of a call's group, if that is placed and this node cannot serve the call. */

@@ -189,7 +189,11 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
             case WatchEnd.NoLeader() -> of(new Failure.NotLeader(Optional.empty()));
             case WatchEnd.TooMany() -> of(new Failure.Overloaded(WATCHES));
             case WatchEnd.Corrupt() -> of(new Failure.StateCorrupt());
-            case WatchEnd.Stopping() -> of(new Failure.ShuttingDown());
+            case WatchEnd.Stopping() ->
+                    group.isFirst()
+                            ? of(new Failure.ShuttingDown())
+                            : ApiError.SHUTTING_DOWN.notDone(
+                                    "this member is stopping, or no longer holds the keyspace");
         };
     }
 
@@ -249,6 +253,13 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
         return ApiError.NOT_LEADER.exception(
                 "this member is not the leader" + ofGroup() + ", " + node + " is; not done",
                 detail -> detail.setLeader(hint(node)));
+    }
+
+    /** Sends a client to this placed group's leader, and to a replica for reads that need none. */
+    public StatusRuntimeException redirect(NodeId leader, NodeId nearest) {
+        StatusRuntimeException redirect = notLeader(Optional.of(leader));
+        String address = directory.clientAddress(nearest).orElse("");
+        return withDetail(redirect, detail(redirect).toBuilder().setNearestReplica(address));
     }
 
     /** The error for a call that only a node with a replica of this placed group can serve. */

@@ -22,6 +22,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.peer.TestPeers;
 import io.quorate.replica.placement.NodeReports;
 
@@ -80,7 +81,9 @@ public final class TestDispatcher {
                                 channels,
                                 new NodeReports(() -> 0, _ -> false, 1),
                                 _ -> Optional.empty(),
-                                _ -> false),
+                                _ -> false,
+                                new NodeId("n1"),
+                                () -> Zones.NONE),
                         List.of());
         router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> true, () -> {}));
         return new Dispatcher(checks, access, router);

@@ -7,10 +7,14 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
 import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.placement.Zones;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.placement.NodeReports;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,6 +31,8 @@ public final class ReplicaForwarder {
     private final NodeReports reports;
     private final Function<NodeId, Optional<Member>> connected;
     private final Predicate<NodeId> isFar;
+    private final NodeId self;
+    private final Supplier<Zones> zones;
     private final ForwardedStreams streams = new ForwardedStreams();
 
     /**
@@ -37,23 +43,43 @@ public final class ReplicaForwarder {
             ForwardingChannels channels,
             NodeReports reports,
             Function<NodeId, Optional<Member>> connected,
-            Predicate<NodeId> isFar) {
+            Predicate<NodeId> isFar,
+            NodeId self,
+            Supplier<Zones> zones) {
         this.isFar = isFar;
+        this.self = self;
+        this.zones = zones;
         this.channels = channels;
         this.reports = reports;
         this.connected = connected;
     }
 
-    /** The error that sends a client to the group's leader, or tells it that there is none. */
-    public StatusRuntimeException redirect(ReplicaSet replicas, GrpcErrors ofGroup) {
-        return ofGroup.of(new Failure.NotLeader(leader(ofGroup.group(), replicas)));
+    /**
+     * The error that sends a client to the group's leader; empty if the call is better forwarded.
+     * Without a leader in this site, a replica may still serve a read.
+     */
+    public Optional<StatusRuntimeException> redirect(
+            ReplicaSet replicas, boolean isRead, GrpcErrors ofGroup) {
+        return leader(ofGroup.group(), replicas)
+                .filter(node -> !isRead || !isFar.test(node))
+                .map(
+                        leader ->
+                                ofGroup.redirect(
+                                        leader, nearest(ofGroup.group(), replicas).orElse(leader)));
     }
 
     /**
-     * Whether a client should be sent to the leader. Without one, a replica may still serve a read.
+     * A replica in this node's site, and then in its zone. Among equals, nodes choose differently.
      */
-    public boolean redirects(GroupId group, ReplicaSet replicas, boolean isRead) {
-        return leader(group, replicas).filter(node -> !isRead || !isFar.test(node)).isPresent();
+    private Optional<NodeId> nearest(GroupId group, ReplicaSet replicas) {
+        List<NodeId> nodes = new ArrayList<>(NodeId.nodesOf(replicas.replicas()));
+        nodes.removeIf(node -> !reports.isUp(node) || connected.apply(node).isEmpty());
+        Collections.rotate(nodes, self.name().hashCode() + group.value());
+        Zones known = zones.get();
+        return nodes.stream()
+                .min(
+                        Comparator.comparing(isFar::test)
+                                .thenComparing(node -> !known.of(node).equals(known.of(self))));
     }
 
     private Optional<NodeId> leader(GroupId group, ReplicaSet replicas) {

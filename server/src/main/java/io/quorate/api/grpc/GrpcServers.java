@@ -271,7 +271,9 @@ public final class GrpcServers {
                         channels,
                         local.placement().reports(),
                         context.links()::connectedMember,
-                        local.standby()::isFar),
+                        local.standby()::isFar,
+                        context.links().self().node(),
+                        () -> local.directory().zones()),
                 nodeServices);
     }
 

@@ -96,10 +96,8 @@ public final class Routing {
 
     private boolean isRing;
 
-    /**
-     * Whether a member has sent a local read on, because it has no replica of this placed group.
-     */
-    private boolean readsAtLeader;
+    /** Where local reads go, because the preferred member has no replica of this placed group. */
+    private Optional<Endpoint> nearestReplica = Optional.empty();
 
     /**
      * Among the unresponsive endpoints, the index of the one to try first. It rotates, so that an
@@ -304,10 +302,15 @@ public final class Routing {
         boolean isLocal = isLocal(kind);
         boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasForeign());
         boolean knowsLeader = leader != null && book.has(leader);
-        if ((anywhere || (isLocal && readsAtLeader)) && knowsLeader && isUntried(leader, tried))
-            return Optional.of(leader);
+        if (anywhere && knowsLeader && isUntried(leader, tried)) return Optional.of(leader);
+        if (isLocal && nearestReplica.isPresent() && isUsable(nearestReplica.get(), tried))
+            return nearestReplica;
         if (isLocal || avoided == 0) return nextOf(tried, anywhere);
         return nextOf(tried | avoided | book.silent(), anywhere).or(() -> nextOf(tried, anywhere));
+    }
+
+    private boolean isUsable(Endpoint endpoint, long tried) {
+        return book.has(endpoint) && book.isTrusted(endpoint) && isUntried(endpoint, tried);
     }
 
     private static boolean isLocal(CallKind kind) {
@@ -365,7 +368,8 @@ public final class Routing {
     /**
      * Where to retry a request that a non-leader rejected. Normally that is the leader named in the
      * rejection. If the client cannot reach that leader, it retries at the rejecting member, which
-     * then forwards the request. Empty if the named leader is unknown or was already tried.
+     * then forwards the request. A local read goes to the nearest replica, if the rejection names
+     * one. Empty if the named leader is unknown or was already tried.
      *
      * @param isHandedOn whether the member was asked to forward the rejected request
      * @param tried a bit mask, by index, of the endpoints already asked in this round
@@ -381,12 +385,17 @@ public final class Routing {
         // A member that was asked to forward the call, but refused, cannot reach the leader. Avoid
         // that member.
         if (isHandedOn) avoid(nowNanos, asked);
+        if (isLocal(kind) && !refused.nearestReplica().isEmpty()) {
+            nearestReplica =
+                    endpointOf(refused.nearestReplica()).filter(its -> isUsable(its, tried));
+            if (nearestReplica.isPresent()) return nearestReplica;
+            nearestReplica = endpointOf(refused.hint().address());
+        }
         if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
                 endpointOf(refused.hint().address()).filter(named -> isUntried(named, tried));
         if (leader.isPresent()) learnLeader(refused.hint());
-        readsAtLeader |=
-                isLocal(kind) && leader.isPresent() && refused.reason() == Reason.NOT_LEADER;
+
         return leader;
     }
 
@@ -490,7 +499,7 @@ public final class Routing {
             lastReturnNanos = nowNanos;
             preferred = 0;
             avoided = 0;
-            readsAtLeader = false;
+            nearestReplica = Optional.empty();
             if (isRing && leader != null) notLeading(leader);
         }
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.cli.verify.Finding;
 import io.quorate.cli.verify.TxnWorkload;
 import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
@@ -34,8 +35,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,7 +99,15 @@ class ScaleOutIT {
                 grow(cluster, client);
                 requireAnyMemberServes(cluster, client);
                 Eventually.holds(
-                        () -> cluster.kvctl(0, "snapshot", "save", backup, "--timeout", "30s"));
+                        () ->
+                                cluster.kvctl(
+                                        0,
+                                        "snapshot",
+                                        "save",
+                                        "--directory",
+                                        backup,
+                                        "--timeout",
+                                        "30s"));
                 shrink(cluster, client);
             } finally {
                 isStopped.set(true);
@@ -183,6 +194,7 @@ class ScaleOutIT {
         Bytes key = Bytes.utf8("where");
         for (String name : List.of(keyspace(14), keyspace(15))) {
             KvClient there = client.exactlyOnce().keyspace(name);
+            Set<String> readers = new TreeSet<>();
             long revision = there.put(key, Bytes.utf8(name)).header().revision();
             for (KvdNode node : cluster.nodes()) {
                 try (var one = LongTimeoutClient.of(node.clientAddress());
@@ -191,8 +203,13 @@ class ScaleOutIT {
                     assertEquals(
                             Optional.of(Bytes.utf8(name)),
                             one.keyspace(name).get(key).kv().map(KeyValue::value));
+                    KvClient local =
+                            one.keyspace(name)
+                                    .with(one.options().withConsistency(Consistency.EVENTUAL));
+                    Eventually.holds(() -> readers.add(local.get(key).header().node()));
                 }
             }
+            assertEquals(3, readers.size(), readers::toString);
             there.delete(key);
         }
     }

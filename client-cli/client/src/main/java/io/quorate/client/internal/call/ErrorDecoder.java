@@ -131,7 +131,8 @@ public final class ErrorDecoder {
                 Math.max(0, retryAfterNanos),
                 message,
                 receipt(detail),
-                detail.getLeader().getClusterId());
+                detail.getLeader().getClusterId(),
+                Address.isValid(detail.getNearestReplica()) ? detail.getNearestReplica() : "");
     }
 
     private static Optional<Floors.Place> receipt(ErrorDetail detail) {
