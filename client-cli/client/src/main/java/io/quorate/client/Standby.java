@@ -104,7 +104,8 @@ public final class Standby {
      *
      * @param lastRevisions the last surviving revision of each keyspace in {@link Promotion#lags};
      *     empty below cluster version 9
-     * @param minorityKeyspaces those of placed groups that go on from a minority of their replicas
+     * @param minorityKeyspaces those that go on from a minority of their replicas, and so may lose
+     *     acknowledged writes
      * @param lostKeyspaces those of placed groups that have no data left, and should be deleted
      */
     public record PromotionReport(

@@ -74,7 +74,7 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             Reason.NO_LEADER,
                             "is frozen until",
                             "the member waits for a promotion",
-                            "Repeat 'kvctl standby promote'"),
+                            "Repeat 'kvctl standby promote', or 'kvctl placement recover'"),
                     new SpecialErrorMessage(
                             Reason.NO_LEADER,
                             "within the standby timeout",

@@ -81,9 +81,13 @@ final class Promotions {
         if (!report.lostKeyspaces().isEmpty()) json.field("lost_keyspaces", report.lostKeyspaces());
     }
 
+    static boolean hasChangedNothing(KvException why) {
+        return why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why);
+    }
+
     /** Reports a promotion that may have frozen members, or throws if it has changed nothing. */
     static int interrupted(Subcommand command, String name, KvException why) {
-        if (why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why)) throw why;
+        if (hasChangedNothing(why)) throw why;
         String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
         if (command.wantsJson())
             command.streams().error(ErrorMessages.partlyJson(name, why, facts));

@@ -31,6 +31,8 @@ import java.util.List;
         })
 public final class RecoverCommand extends Subcommand {
 
+    private static final int ATTEMPTS_MAX = 3;
+
     @Parameters(paramLabel = "NAME", description = "The id of a member that will never return.")
     private List<String> lost = new ArrayList<>();
 
@@ -54,17 +56,13 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
+        // A failed dry run has frozen nobody, so its error needs no warning.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (isDryRun) return print(plan, "members that go on: ");
         Standby.PromotionReport done;
         try {
-            done =
-                    standby.recover(
-                            lost,
-                            coordinator,
-                            allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE,
-                            isForced);
+            done = recover(standby, coordinator);
         } catch (KvException why) {
             return Promotions.interrupted(this, "placement recover", why);
         }
@@ -79,6 +77,30 @@ public final class RecoverCommand extends Subcommand {
         printNote(
                 "the recovery has begun, and not all keyspaces serve yet. See 'kvctl placement'.");
         return ExitCode.UNREACHABLE;
+    }
+
+    /** A group's only voter restarts when it freezes. That ends the attempt, so it is repeated. */
+    private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
+        Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;
+        try {
+            return standby.recover(lost, coordinator, mode, isForced);
+        } catch (KvException first) {
+            if (Promotions.hasChangedNothing(first)) throw first;
+            for (int attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
+                if (Promotions.await(
+                                this,
+                                globals().timeout(),
+                                () -> standby.status(coordinator),
+                                _ -> true)
+                        .isEmpty()) break;
+                try {
+                    return standby.recover(lost, coordinator, mode, isForced);
+                } catch (KvException later) {
+                    first.addSuppressed(later);
+                }
+            }
+            throw first;
+        }
     }
 
     /** The member that answers first. The cluster may have no leader. */

@@ -8,6 +8,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.standby.PromotionRequest;
@@ -28,6 +29,7 @@ import io.quorate.v1.StandbyStatusResponse;
 import io.quorate.v1.SwitchoverRequest;
 import io.quorate.v1.SwitchoverResponse;
 
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -110,7 +112,7 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
                                 request.getAllowTorn(),
                                 request.getForce(),
                                 request.getDryRun(),
-                                responding(responses)));
+                                responding(responses, false)));
     }
 
     @Override
@@ -125,14 +127,15 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
                         request.getAllowTorn(),
                         request.getForce(),
                         request.getDryRun(),
-                        responding(responses)));
+                        responding(responses, true)));
     }
 
-    private PromotionRequest.Callback responding(StreamObserver<PromoteSiteResponse> responses) {
+    private PromotionRequest.Callback responding(
+            StreamObserver<PromoteSiteResponse> responses, boolean isRecovery) {
         return new PromotionRequest.Callback() {
             @Override
             public void done(PromotionRequest.Result result) {
-                Responses.send(responses, toWire(result));
+                Responses.send(responses, toWire(result, isRecovery));
             }
 
             @Override
@@ -147,7 +150,7 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
         return context.failures().of(new Failure.OutcomeUnknown(frozen));
     }
 
-    private PromoteSiteResponse toWire(PromotionRequest.Result result) {
+    private PromoteSiteResponse toWire(PromotionRequest.Result result, boolean isRecovery) {
         Set<NodeId> voters = result.plan().members().ids();
         var response =
                 PromoteSiteResponse.newBuilder()
@@ -162,11 +165,30 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
             if (result.plan().hasDataOf(group)) response.addMinorityKeyspaces(keyspaceOf(group));
             else response.addLostKeyspaces(keyspaceOf(group));
         }
+        Set<NodeId> before = localGroups.firstState().members().orElse(Members.NONE).voters();
+        boolean losesMajority =
+                isRecovery
+                        && !before.isEmpty()
+                        && 2 * countOutside(before, voters) >= before.size();
+        if (losesMajority) response.addMinorityKeyspaces(keyspaceOf(GroupId.FIRST));
         for (KeyspaceLocation location : localGroups.directory().locations()) {
-            if (location.isLostWithAllBut(voters))
-                response.addEmptiedKeyspaces(location.keyspace().name());
+            String name = location.keyspace().name();
+            boolean isMinority =
+                    location.ring()
+                            .map(
+                                    ring ->
+                                            countOutside(ring.replicas(), voters)
+                                                            >= ring.settings().w()
+                                                    && isRecovery)
+                            .orElse(losesMajority && location.placed().isEmpty());
+            if (location.isLostWithAllBut(voters)) response.addEmptiedKeyspaces(name);
+            else if (isMinority) response.addMinorityKeyspaces(name);
         }
         return response.build();
+    }
+
+    private static long countOutside(Collection<NodeId> nodes, Set<NodeId> left) {
+        return nodes.stream().filter(node -> !left.contains(node)).count();
     }
 
     private static String site(String name) {

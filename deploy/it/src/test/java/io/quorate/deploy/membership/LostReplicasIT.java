@@ -68,8 +68,20 @@ class LostReplicasIT {
         try (var cluster = LocalCluster.started("recover", 5, "--initial-learners", "n4,n5");
                 var client = LongTimeoutClient.of(cluster.node("n5").clientAddress())) {
             for (String name : List.of("a", "b", "c")) create(cluster, client, name, 3);
-            create(cluster, client, "single", 1);
             client.placement().pause();
+            create(cluster, client, "own", 1);
+            Placement.Group own = client.placement().status().groups().getLast();
+            moveTo(cluster, own, own.replicas().getFirst(), "n5");
+            cluster.kvctl(
+                    0,
+                    "keyspace",
+                    "create",
+                    "ring",
+                    "--replication",
+                    "quorum",
+                    "--replicas",
+                    "n1,n2,n4");
+            create(cluster, client, "single", 1);
             Placement.Group single = client.placement().status().groups().getLast();
             moveTo(cluster, single, single.replicas().getFirst(), "n1");
             KvdNode asked = cluster.node("n5");
@@ -85,6 +97,7 @@ class LostReplicasIT {
                         ProgramResult plan =
                                 kvctl(asked, "placement recover n1 n2 --dry-run").expect(0);
                         assertTrue(plan.text().contains("and are lost: single"), plan::toString);
+                        assertTrue(plan.text().contains("default, ring\n"), plan::toString);
                     });
             ProgramResult done = kvctl(asked, "placement recover n1 n2").expect(0);
 
@@ -92,6 +105,8 @@ class LostReplicasIT {
                     done.text().endsWith("the members n3, n4, n5; all others are removed\n"),
                     done::toString);
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete single"));
+            assertHolds(asked, "own");
+            Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete own"));
             client.placement().resume();
             Eventually.holds(
                     () -> {

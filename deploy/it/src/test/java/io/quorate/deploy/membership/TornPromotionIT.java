@@ -10,6 +10,7 @@ import io.quorate.client.MultiTxn;
 import io.quorate.client.Txn;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
@@ -17,12 +18,12 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.PartitionableCluster;
-import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TwoSites;
 import io.quorate.fake.TcpProxy;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -30,15 +31,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A standby gets the log of one group of a transaction, and not that of the other. */
+/** A learner gets the log of one group of a transaction, and not that of the other. */
 @Timeout(300)
 @EmbeddedNodes
 class TornPromotionIT {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final Bytes KEY = Bytes.utf8("key");
 
-    @Test
-    void thePromotionNamesTheKeyspacesAndNeedsAnOption() {
+    @ParameterizedTest
+    @CsvSource({"west, standby promote west", "default, placement recover n1 n2 n3"})
+    void thePromotionNamesTheKeyspacesAndNeedsAnOption(String site, String command) {
         try (var cluster = LocalCluster.startedWithStableLeader("torn-promotion", 3);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             GroupKeyspaces.create(client, "orders");
@@ -50,11 +52,12 @@ class TornPromotionIT {
                                 far.with(
                                         Map.of(
                                                 "KVD_SITE",
-                                                "west",
+                                                site,
                                                 "KVD_ADVERTISE_PEER",
                                                 link.address())));
                 cluster.changeMembers("member", "add", "--learner", "w1=" + link.address());
-                TwoSites.awaitLag(standby, "west", 1);
+                if (site.equals("west")) TwoSites.awaitLag(standby, site, 1);
+                else usePlacement(cluster);
                 standby.await(
                         DEADLINE,
                         "sees two leaders",
@@ -69,24 +72,27 @@ class TornPromotionIT {
                 KvdNode.killAtOnce(
                         cluster.nodes().stream().filter(node -> node != standby).toList());
                 String endpoint = standby.clientAddress();
-                assertRefused(endpoint);
-                InProcessKvctl.kvctl(endpoint, "standby", "promote", "west", "--allow-torn")
+                assertRefused(endpoint, command);
+                InProcessKvctl.kvctl(endpoint, (command + " --allow-torn").split(" ", -1))
                         .expect(0);
                 assertTorn(endpoint);
             }
         }
     }
 
+    private static void usePlacement(LocalCluster cluster) {
+        Eventually.holds(() -> cluster.kvctl(0, "placement", "voters", "3"));
+        Eventually.holds(() -> cluster.kvctl(0, "digest"));
+    }
+
     private static List<String> leaders(KvClient client) {
         return client.groups().list().groups().stream().map(GroupStatus::leader).toList();
     }
 
-    private static void assertRefused(String endpoint) {
-        ProgramResult refused =
-                InProcessKvctl.kvctl(endpoint, "standby", "promote", "west").expect(1);
-        assertTrue(
-                refused.err().contains("across default, orders: it needs --allow-torn"),
-                refused::toString);
+    private static void assertRefused(String endpoint, String command) {
+        Eventually.refused(
+                "across default, orders: it needs --allow-torn",
+                () -> InProcessKvctl.kvctl(endpoint, command.split(" ", -1)));
     }
 
     private static void assertTorn(String endpoint) {
