@@ -40,9 +40,8 @@ final class ReplicaLinks {
     }
 
     void send(NodeId to, PeerMessage message) {
-        int number = to.replicaNumber();
-        if (ownNumber == 0 && number == 0) nodes.send(group, to, message);
-        else nodes.send(group, to.node(), new AddressedMessage(ownNumber, number, message));
+        nodes.send(
+                group, to.node(), AddressedMessage.between(ownNumber, to.replicaNumber(), message));
     }
 
     /** Whether a message without replica numbers is meant for this replica. */

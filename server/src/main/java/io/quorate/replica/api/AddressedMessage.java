@@ -15,7 +15,12 @@ public record AddressedMessage(int from, int to, PeerMessage message) implements
 
     /** The form in which this message travels to the replica with a number. */
     public PeerMessage sentTo(int replica) {
-        return from == 0 && replica == 0 ? message : new AddressedMessage(from, replica, message);
+        return between(from, replica, message);
+    }
+
+    /** The form in which a message travels between the replicas with these numbers. */
+    public static PeerMessage between(int from, int to, PeerMessage message) {
+        return from == 0 && to == 0 ? message : new AddressedMessage(from, to, message);
     }
 
     @Override

@@ -3,29 +3,37 @@ package io.quorate.deploy.bench;
 import io.quorate.client.KvClient;
 import io.quorate.client.Placement;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /** Creates and moves the placed groups of a benchmark, by their keyspaces. */
 record PlacedGroups(Cluster cluster, KvClient client) {
 
-    private static final long POLL_MILLIS = 50;
+    private static final Duration MOVE_DEADLINE = Duration.ofMinutes(30);
 
     void create(String name) {
         cluster.repeatUntilDone("keyspace create " + name + " --group new --copies 3");
     }
 
     /** The group, once it has a leader and no move. */
-    Placement.Group settled(String name) throws InterruptedException {
-        while (true) {
-            for (Placement.Group group : client.placement().status().groups()) {
-                if (group.keyspace().equals(name)
-                        && group.move().isEmpty()
-                        && !group.leader().isEmpty()) return group;
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
+    Placement.Group settled(String name) {
+        cluster.node(0)
+                .await(MOVE_DEADLINE, "has no move of " + name, () -> find(name).isPresent());
+        return find(name).orElseGet(() -> settled(name));
+    }
+
+    private Optional<Placement.Group> find(String name) {
+        return client.placement().status().groups().stream()
+                .filter(
+                        group ->
+                                group.keyspace().equals(name)
+                                        && group.move().isEmpty()
+                                        && !group.leader().isEmpty())
+                .findAny();
     }
 
     /** Returns when the move has ended. */
-    void move(String name, String from, String to) throws InterruptedException {
+    void move(String name, String from, String to) {
         client.placement().move(settled(name).number(), from, to);
         settled(name);
     }

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
         header = "What a node stores and computes, among three and among nine.",
         description =
                 """
-                Fills 12 placed groups of three copies, on three nodes and then on nine. Each of the
+                Fills 12 placed groups of three copies, on nine nodes and then on three. Each of the
                 nine has a volume that is too small for all the data, which needs root. Then puts
                 at a fixed rate. The busiest node's time is without its compilers and its idle time.
                 """)
