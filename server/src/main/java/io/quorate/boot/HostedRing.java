@@ -3,7 +3,9 @@ package io.quorate.boot;
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.boot.storage.GroupStorage;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.engine.Members;
@@ -92,7 +94,7 @@ final class HostedRing extends HostedReplica {
     @Override
     void register() {
         node.loop().scheduler().register(id, replica);
-        node.reconciler().rings().register(id, node.peers().of(id), replica::ring);
+        node.reconciler().rings().register(id, node.peers().of(id), replica);
         node.servers().serve(served, new StateThreadSnapshots(states.work()));
     }
 
@@ -107,6 +109,12 @@ final class HostedRing extends HostedReplica {
 
     @Override
     boolean hasSyncedMembers(Members cluster) {
-        return replica.ring().hasFollowed(cluster.voters());
+        Directory directory = node.reconciler().directory();
+        Ring ring = replica.ring();
+        // Without placement, a replica leaves a learner only if a voter is free to take it.
+        boolean keepsLearners =
+                directory.usesPlacement() || ring.replicas().containsAll(cluster.voters());
+        return ring.hasFollowed(
+                keepsLearners ? directory.hostsOf(ring, cluster) : cluster.voters());
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -74,6 +75,8 @@ final class PlacementConvergence {
         }
         for (KeyspaceLocation location : groups.directory().now())
             location.placed().ifPresent(set -> requireCopies(location.group(), set));
+        if (groups.directory().current().usesPlacement())
+            groups.directory().current().rings().forEach(this::requirePlaced);
         if (members.switchovers() > 0 && groups.standby().isEmpty())
             world.hit(Situation.VOTE_GIVEN_TO_A_LEARNER);
     }
@@ -93,6 +96,10 @@ final class PlacementConvergence {
                                                     + groups.of(location.group())
                                                             .memberships()
                                                             .committedMembers()));
+        groups.directory()
+                .current()
+                .rings()
+                .forEach((id, ring) -> text.append("\n" + id + " " + ring + " " + ring.target()));
         return text.toString();
     }
 
@@ -111,7 +118,7 @@ final class PlacementConvergence {
     }
 
     private boolean isMoving(KeyspaceLocation location) {
-        if (location.placed().isEmpty()) return false;
+        if (location.placed().isEmpty()) return location.ring().filter(this::isMoving).isPresent();
         ReplicaSet set = location.placed().get();
         Members own = groups.of(location.group()).memberships().committedMembers();
         return set.move().isPresent()
@@ -119,6 +126,13 @@ final class PlacementConvergence {
                 || own.isChanging()
                 || !own.ids().equals(set.replicas())
                 || !own.voters().equals(set.voters());
+    }
+
+    /**
+     * A ring that waits for a removed member may need the operator; see {@link RingConvergence}.
+     */
+    private boolean isMoving(Ring ring) {
+        return ring.isChanging() && members.ids().containsAll(ring.holders());
     }
 
     /** A node that has missed its removal hands over only after some seconds without group 1. */
@@ -179,25 +193,50 @@ final class PlacementConvergence {
         SortedSet<NodeId> usable = new TreeSet<>(site);
         usable.removeAll(groups.directory().current().placement().draining());
         if (held.size() == copies && usable.containsAll(held)) return;
-        Optional<PlacementStatus> status =
-                cluster.leader()
-                        .flatMap(SimulatedHost::process)
-                        .map(process -> process.hosting().placement().status());
-        boolean hasObstacle =
-                status.stream()
-                        .flatMap(its -> its.groups().stream())
-                        .filter(its -> its.id().equals(group))
-                        .allMatch(its -> its.obstacle().isPresent());
         boolean isDrainOnly = site.containsAll(held) && held.size() == copies;
         InvariantViolation.require(
-                hasObstacle
+                hasObstacle(group)
                         && (isDrainOnly
                                 || held.containsAll(usable)
                                 || !usable.containsAll(among(held, site))),
                 "%s rests with %s, and the status is %s",
                 group,
                 set,
-                status);
+                status());
+    }
+
+    /** A ring that is on a draining node or in a standby site must have a stated obstacle. */
+    private void requirePlaced(GroupId id, Ring ring) {
+        String primary = groups.siteOf(members.voters().first());
+        boolean isPlaced =
+                ring.replicas().stream()
+                        .allMatch(
+                                node ->
+                                        groups.siteOf(node).equals(primary)
+                                                && !groups.directory()
+                                                        .current()
+                                                        .placement()
+                                                        .draining()
+                                                        .contains(node));
+        InvariantViolation.require(
+                isPlaced || ring.isChanging() || hasObstacle(id),
+                "%s rests with %s, and the status is %s",
+                id,
+                ring,
+                status());
+    }
+
+    private Optional<PlacementStatus> status() {
+        return cluster.leader()
+                .flatMap(SimulatedHost::process)
+                .map(process -> process.hosting().placement().status());
+    }
+
+    private boolean hasObstacle(GroupId group) {
+        return status().stream()
+                .flatMap(PlacementStatus::groupsAndRings)
+                .filter(its -> its.id().equals(group))
+                .allMatch(its -> its.obstacle().isPresent());
     }
 
     private static SortedSet<NodeId> among(SortedSet<NodeId> some, Collection<NodeId> others) {

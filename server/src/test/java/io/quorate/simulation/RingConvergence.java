@@ -49,7 +49,6 @@ final class RingConvergence {
 
     /** While most replicas are healed and serve, the healed nodes read and write. */
     void requireProgress(List<SimulatedHost> healed) {
-        // During an alteration, a majority of the replicas may be no quorum.
         if (checks.hasFeatures() || !hasQuorum(healed)) return;
         // The probe asks for this many replicas. A ring that has changed since may have fewer.
         int majority = majority();
@@ -66,7 +65,9 @@ final class RingConvergence {
                         .map(cluster::host)
                         .filter(host -> healed.contains(host) && ring.node(host).serves())
                         .count();
-        return !ring.hasEnded() && serving >= majority();
+        // During an alteration, a majority of the replicas may be no quorum.
+        boolean isMoved = ring.isPlanned() && checks.ring().target().isPresent();
+        return !ring.hasEnded() && !isMoved && serving >= majority();
     }
 
     /** In a healed cluster the ring follows the voters, loses no write, and serves. */
@@ -127,14 +128,18 @@ final class RingConvergence {
         return checks.hasSettled() && hasMoved();
     }
 
-    /** After a switchover, all copies go to the new voters, if these are enough. */
+    /**
+     * After a switchover, all copies go to the new voters, if these are enough. With placement,
+     * {@link PlacementConvergence} checks where they are.
+     */
     private boolean hasMoved() {
         Members members = ring.world().invariants().memberships().committedMembers();
         Ring now = checks.ring();
         if (now.target().isPresent()) return false;
-        if (now.isAltered() && !checks.hasFeatures())
+        if (now.isAltered() && !checks.hasFeatures() && !ring.isPlanned())
             ring.world().hit(Situation.RING_MOVED_TO_ANOTHER_SITE);
-        return members.voters().containsAll(now.replicas())
+        return ring.isPlanned()
+                || members.voters().containsAll(now.replicas())
                 || now.replicas().containsAll(members.voters());
     }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Shows and changes where placed groups live. A placed group is on only some of the members, and
@@ -32,12 +33,14 @@ public final class Placement {
     /**
      * A member of the cluster.
      *
+     * @param site empty if it is not known
      * @param zone empty if it has none, as is {@code host}
      * @param isVoter whether it votes in group 1
      * @param diskPercent how full its disk is; 0 until it has reported that
      */
     public record Member(
             String id,
+            String site,
             String zone,
             String host,
             boolean isUp,
@@ -50,7 +53,8 @@ public final class Placement {
      *
      * @param from empty if the group only gains a replica
      * @param to empty if the group only loses one
-     * @param reason one of repair, copies, drain, standby, spread, disk, balance and operator
+     * @param reason one of repair, copies, drain, standby, spread, disk, balance and operator; for
+     *     a quorum keyspace, alteration
      * @param stage one of waiting, copying, switching, finished and undone
      * @param copiedBytes the size of the new replica's store
      * @param age for how long the answering member has known the move
@@ -89,19 +93,32 @@ public final class Placement {
     /**
      * The placed groups, and the members that can hold them.
      *
+     * @param rings the quorum keyspaces, if the cluster uses placement. They have no leader
      * @param voters how many voters the planner keeps in group 1; 0 if the operator does that
      */
     public record Status(
-            Header header, List<Member> members, List<Group> groups, boolean isPaused, int voters)
+            Header header,
+            List<Member> members,
+            List<Group> groups,
+            List<Group> rings,
+            boolean isPaused,
+            int voters)
             implements CallResult {
 
         public Optional<Group> group(int number) {
             return groups.stream().filter(group -> group.number() == number).findAny();
         }
 
-        /** The groups that have a replica on a member. */
+        /** The placed groups, and then the rings. */
+        public List<Group> groupsAndRings() {
+            return Stream.concat(groups.stream(), rings.stream()).toList();
+        }
+
+        /** The groups and rings that have a replica on a member. */
         public List<Group> groupsOn(String member) {
-            return groups.stream().filter(group -> group.replicas().contains(member)).toList();
+            return groupsAndRings().stream()
+                    .filter(group -> group.replicas().contains(member))
+                    .toList();
         }
     }
 
@@ -179,6 +196,7 @@ public final class Placement {
                 Wire.header(response.getHeader()),
                 response.getMembersList().stream().map(Placement::read).toList(),
                 response.getGroupsList().stream().map(Placement::read).toList(),
+                response.getRingsList().stream().map(Placement::read).toList(),
                 response.getPaused(),
                 response.getVoters());
     }
@@ -186,6 +204,7 @@ public final class Placement {
     private static Member read(PlacementMember member) {
         return new Member(
                 member.getId(),
+                member.getSite(),
                 member.getZone(),
                 member.getHost(),
                 member.getUp(),

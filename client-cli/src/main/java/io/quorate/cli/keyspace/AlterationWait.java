@@ -33,6 +33,25 @@ record AlterationWait(Subcommand command, KvClient client) {
                 command.streams().error(note);
             awaited = now;
         }
+        List<String> wanted =
+                begun.keyspace()
+                        .ring()
+                        .flatMap(Ring::target)
+                        .map(Ring.Target::replicas)
+                        .orElse(List.of());
+        boolean isUndone =
+                !isUnderWay(latest.keyspace())
+                        && latest.keyspace()
+                                .ring()
+                                .filter(ring -> !ring.replicas().containsAll(wanted))
+                                .isPresent();
+        if (isUndone && !command.wantsJson())
+            command.streams()
+                    .error(
+                            latest.keyspace().name()
+                                    + " was changed again meanwhile, and is not on "
+                                    + QuorumFormatter.all(wanted)
+                                    + ".");
         return latest;
     }
 

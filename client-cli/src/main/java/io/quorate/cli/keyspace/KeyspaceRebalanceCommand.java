@@ -11,9 +11,12 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
+import io.quorate.client.Placement;
 import io.quorate.client.Ring;
 import io.quorate.client.RingAlteration;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,6 +26,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 @Command(
@@ -49,7 +53,8 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                 client.keyspaces().list().keyspaces().stream()
                         .filter(its -> its.ring().isPresent())
                         .toList();
-        Map<String, String> zones = zonesOfVoters(client);
+        Map<String, String> zones =
+                zonesWithPlacement(client).orElseGet(() -> zonesOfVoters(client));
         for (Keyspace keyspace : rings) {
             Ring ring = keyspace.ring().orElseThrow();
             if (ring.target().isEmpty()
@@ -57,6 +62,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                     && ring.leaving().isEmpty()
                     && zones.keySet().containsAll(ring.replicas())) continue;
             String why = "the replicas of " + keyspace.name() + " are still changing";
+
             return refuseUnchanged("CHANGE_IN_PROGRESS", why);
         }
         List<Move> plan = RebalancePlan.of(rings, zones);
@@ -73,6 +79,32 @@ final class KeyspaceRebalanceCommand extends Subcommand {
         }
         if (wantsJson()) printJson(json -> fields(json, plan));
         return ExitCode.DONE;
+    }
+
+    /**
+     * With placement, learners of the primary site may hold copies too, and draining members none.
+     */
+    private static Optional<Map<String, String>> zonesWithPlacement(KvClient client) {
+        Placement.Status status;
+        try {
+            status = client.placement().status();
+        } catch (KvException why) {
+            if (why.reason() == Reason.UNSUPPORTED) return Optional.empty();
+            throw why;
+        }
+        if (status.rings().isEmpty()) return Optional.empty();
+        List<String> primary =
+                status.members().stream()
+                        .filter(Placement.Member::isVoter)
+                        .map(Placement.Member::site)
+                        .toList();
+        Map<String, String> zones = new TreeMap<>();
+        for (Placement.Member member : status.members()) {
+            boolean isUsable = member.isUp() || !status.groupsOn(member.id()).isEmpty();
+            if (isUsable && !member.isDraining() && primary.contains(member.site()))
+                zones.put(member.id(), member.zone());
+        }
+        return Optional.of(zones);
     }
 
     private Map<String, String> zonesOfVoters(KvClient client) {

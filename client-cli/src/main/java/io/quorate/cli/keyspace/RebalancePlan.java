@@ -26,12 +26,12 @@ final class RebalancePlan {
 
     private RebalancePlan(Map<String, String> zones) {
         this.zones = zones;
-        zones.keySet().forEach(voter -> copies.put(voter, 0));
+        zones.keySet().forEach(member -> copies.put(member, 0));
     }
 
     /**
-     * Plans replica moves for quorum keyspaces. All their replicas must be on voters. {@code zones}
-     * maps each voter to its zone.
+     * Plans replica moves for quorum keyspaces. {@code zones} has the zone of each member that may
+     * hold a replica, and of all that do.
      */
     static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {
         var plan = new RebalancePlan(zones);

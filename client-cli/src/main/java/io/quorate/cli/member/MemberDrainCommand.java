@@ -14,11 +14,12 @@ import java.io.IOException;
 
 @Command(
         name = "drain",
-        description = "Moves the replicas of placed groups away from a member.",
+        description =
+                "Moves the replicas of placed groups and quorum keyspaces away from a member.",
         footer = {
             "",
             "The member serves on meanwhile, and gets no new replicas. Remove it when it is empty.",
-            "If it votes in group 1, a learner gets that vote, and its quorum keyspaces.",
+            "If it votes in group 1, a learner of its site gets that vote.",
             "A replica stays if no other member can take it: 'kvctl placement' shows why.",
             "",
             "Examples:",

@@ -19,11 +19,11 @@ final class PlacementFormatter {
     static void print(Placement.Status status, Streams streams) throws IOException {
         members(status).print(streams);
         streams.line("");
-        if (status.groups().isEmpty())
+        if (status.groupsAndRings().isEmpty())
             streams.line("no group is placed: see 'kvctl keyspace create --copies'");
         else map(status).print(streams);
         List<String> notes = new ArrayList<>();
-        for (Placement.Group group : status.groups()) note(group).ifPresent(notes::add);
+        for (Placement.Group group : status.groupsAndRings()) note(group).ifPresent(notes::add);
         if (status.isPaused()) notes.add("the planner is paused");
         if (status.voters() > 0) notes.add(voters(status.voters()));
         if (!notes.isEmpty()) streams.line("");
@@ -65,13 +65,14 @@ final class PlacementFormatter {
                         .filter(Placement.Member::isUp)
                         .map(Placement.Member::id)
                         .toList();
-        for (Placement.Group group : status.groups()) {
+        for (Placement.Group group : status.groupsAndRings()) {
             long live =
                     group.replicas().stream()
                             .filter(id -> up.contains(id) && !group.learners().contains(id))
                             .count();
             table.row(
-                    live < group.copies() || group.leader().isEmpty()
+                    live < group.copies()
+                                    || (group.leader().isEmpty() && !status.rings().contains(group))
                             ? Table.Tone.BAD
                             : Table.Tone.PLAIN,
                     Integer.toString(group.number()),
@@ -82,7 +83,9 @@ final class PlacementFormatter {
         for (Placement.Member member : status.members())
             table.addColumn(
                     member.id(),
-                    status.groups().stream().map(group -> cell(group, member.id())).toList());
+                    status.groupsAndRings().stream()
+                            .map(group -> cell(group, member.id()))
+                            .toList());
         return table;
     }
 
@@ -95,21 +98,20 @@ final class PlacementFormatter {
         return move.filter(its -> its.from().equals(member)).isPresent() ? role + "-" : role;
     }
 
-    /** A line about a group's open move, or else about why it cannot have one that it needs. */
+    /** A line about what keeps a group from a move that it needs, or else about its open move. */
     static Optional<String> note(Placement.Group group) {
         String name = "group " + group.number();
-        return group.move()
-                .map(move -> name + " " + describe(move, group.storeBytes()))
+        return group.obstacle()
+                .map(its -> name + " needs a move (" + its.reason() + "), but " + its.why())
                 .or(
                         () ->
-                                group.obstacle()
+                                group.move()
                                         .map(
-                                                its ->
+                                                move ->
                                                         name
-                                                                + " needs a move ("
-                                                                + its.reason()
-                                                                + "), but "
-                                                                + its.why()));
+                                                                + " "
+                                                                + describe(
+                                                                        move, group.storeBytes())));
     }
 
     private static String describe(Placement.Move move, long storeBytes) {
@@ -132,6 +134,7 @@ final class PlacementFormatter {
     static void fields(Json json, Placement.Status status) {
         json.objects("members", status.members(), member -> fields(json, member))
                 .objects("groups", status.groups(), group -> fields(json, group))
+                .objects("rings", status.rings(), ring -> fields(json, ring))
                 .field("paused", status.isPaused())
                 .field("voters", status.voters())
                 .header(status.header());
@@ -139,6 +142,7 @@ final class PlacementFormatter {
 
     private static void fields(Json json, Placement.Member member) {
         json.field("id", member.id())
+                .field("site", member.site())
                 .field("zone", member.zone())
                 .field("host", member.host())
                 .field("up", member.isUp())

@@ -28,7 +28,7 @@ public record PlacementWait(Subcommand command, KvClient client) {
             if (groups.isEmpty()) return status;
             if (command.wantsJson()) continue;
             groups.stream()
-                    .filter(group -> group.move().isEmpty())
+                    .filter(group -> group.obstacle().isPresent())
                     .flatMap(group -> PlacementFormatter.note(group).stream())
                     .filter(told::add)
                     .forEach(note -> command.streams().error(note + "."));

@@ -280,17 +280,17 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
                 now -> now.count(group -> group.leader().isEmpty()));
         all.gauge(
                 "groups.blocked",
-                "Those that need a move and cannot have it now",
-                now -> now.count(group -> group.obstacle().isPresent()));
+                "Placed groups and rings that need a move and cannot have it now",
+                now -> now.groupsAndRings().filter(group -> group.obstacle().isPresent()).count());
         all.gauge(
                 "moves",
                 "Open moves of replicas",
-                now -> now.count(group -> group.move().isPresent()));
+                now -> now.groupsAndRings().filter(group -> group.move().isPresent()).count());
         all.gauge(
                 "oldest.move.seconds",
                 "For how long this node has known the oldest open move",
                 now ->
-                        now.groups().stream()
+                        now.groupsAndRings()
                                         .flatMap(group -> group.move().stream())
                                         .mapToLong(PlacementStatus.Move::ageNanos)
                                         .max()

@@ -25,6 +25,8 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.planner.ClusterState;
 import io.quorate.core.planner.Founders;
+import io.quorate.core.planner.NodeLoads;
+import io.quorate.core.planner.SiteState;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.StoreCapacity;
 import io.quorate.replica.api.Failure;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -110,7 +113,32 @@ final class KeyspacePlacement {
 
     /** The replicas and settings of a new quorum keyspace. Throws a gRPC error if invalid. */
     Route newRing(CreateKeyspaceRequest request, Members members) {
-        return RingRequests.newRoute(request, members, localGroups.zones(), this::requireRingTypes);
+        return RingRequests.newRoute(
+                request,
+                ringHosts(members, List.of()),
+                localGroups.zones(),
+                this::requireRingTypes);
+    }
+
+    /**
+     * The members that may hold a ring's replica. These are the voters. With placement, they are
+     * also the primary site's learners that hold one or can take one. Members that are draining or
+     * down are left out, if others can stand in.
+     */
+    private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {
+        var hosts = new TreeSet<>(members.voters());
+        if (!localGroups.directory().usesPlacement()) return hosts;
+        ClusterState primary =
+                SiteState.of(localGroups.placement().clusterState()).getFirst().cluster();
+        var loads = new NodeLoads(primary);
+        for (NodeId node : primary.nodes().keySet()) {
+            if (replicas.contains(node) || loads.whyNoRing(node, 0).isEmpty()) hosts.add(node);
+        }
+        var staying = new TreeSet<>(hosts);
+        staying.removeAll(primary.directory().placement().draining());
+        staying.removeIf(node -> !primary.isUp(node) && !replicas.contains(node));
+        if (staying.size() >= members.voters().size()) return staying;
+        return hosts;
     }
 
     /** The ring that an alteration asks for; empty if the request alters only limits. */
@@ -120,7 +148,11 @@ final class KeyspacePlacement {
         Predicate<NodeId> isUp = member -> !peers.isDisconnected(member);
         return Optional.of(
                 RingRequests.target(
-                        request, ring, this::placementMembers, localGroups.zones(), isUp));
+                        request,
+                        ring,
+                        () -> ringHosts(placementMembers(), ring.replicas()),
+                        localGroups.zones(),
+                        isUp));
     }
 
     /**

@@ -120,7 +120,12 @@ record MembershipSafetyChecks(
                                                     .map(set -> group.ofChange(set, target))
                                                     .orElseGet(
                                                             () -> group.ofChange(cluster, target)),
-                                    ring -> ring.ofChange(cluster, target, localGroups.zones())));
+                                    ring ->
+                                            ring.ofChange(
+                                                    cluster,
+                                                    target,
+                                                    localGroups.zones(),
+                                                    localGroups.directory().usesPlacement())));
                 });
     }
 

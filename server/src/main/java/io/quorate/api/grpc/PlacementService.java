@@ -70,6 +70,7 @@ record PlacementService(
             NodeState state = node.state();
             response.addMembersBuilder()
                     .setId(state.id().name())
+                    .setSite(state.site())
                     .setZone(state.zone())
                     .setHost(state.host())
                     .setUp(state.isUp())
@@ -80,6 +81,9 @@ record PlacementService(
         Permit permit = Permit.ofCall();
         for (PlacementStatus.Group group : status.groups()) {
             if (permit.sees(group.id())) describe(group, response.addGroupsBuilder());
+        }
+        for (PlacementStatus.Group ring : status.rings()) {
+            if (permit.sees(ring.id())) describe(ring, response.addRingsBuilder());
         }
         Responses.send(responses, response.build());
     }
@@ -105,7 +109,7 @@ record PlacementService(
                                 wire.getMoveBuilder()
                                         .setFrom(name(move.from()))
                                         .setTo(name(move.to()))
-                                        .setReason(move.reason().word())
+                                        .setReason(move.reason())
                                         .setCancelled(move.isCancelled())
                                         .setStage(move.progress().name().toLowerCase(Locale.ROOT))
                                         .setCopiedBytes(move.copiedBytes())

@@ -7,7 +7,6 @@ import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Route;
-import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
@@ -32,12 +31,13 @@ public final class RingRequests {
     /**
      * Builds the ring (replicas and quorum settings) of a new quorum keyspace.
      *
+     * @param hosts the members that may get a replica
      * @param requireNewVersion called with the name of each requested feature that needs cluster
      *     version 7; throws if the cluster is older
      */
     public static Route newRoute(
             CreateKeyspaceRequest request,
-            Members cluster,
+            Collection<NodeId> hosts,
             Zones zones,
             Consumer<String> requireNewVersion) {
         if (request.getLimits().getKeysMax() != 0 || request.getLimits().getBytesMax() != 0)
@@ -46,8 +46,7 @@ public final class RingRequests {
         RingSettings.Conflict conflict = conflict(requested);
         if (conflict.isDataType()) requireNewVersion.accept("a keyspace of counters or sets");
         List<String> names = request.getReplicasList();
-        int usual =
-                names.isEmpty() ? Math.min(COPIES_DEFAULT, cluster.voters().size()) : names.size();
+        int usual = names.isEmpty() ? Math.min(COPIES_DEFAULT, hosts.size()) : names.size();
         int copies = requested.hasCopies() ? requested.getCopies() : usual;
         int majority = RingSettings.majority(copies);
         byte[] secret = new byte[Ring.SECRET_BYTES];
@@ -56,8 +55,7 @@ public final class RingRequests {
             int r = requested.hasR() ? requested.getR() : majority;
             int w = requested.hasW() ? requested.getW() : majority;
             var settings = RingSettings.requested(copies, r, w, conflict);
-            Collection<NodeId> candidates =
-                    names.isEmpty() ? cluster.voters() : named(names, copies, cluster.voters());
+            Collection<NodeId> candidates = names.isEmpty() ? hosts : named(names, copies, hosts);
             return new Route.OnRing(Ring.create(settings, Bytes.wrap(secret), candidates, zones));
         } catch (IllegalArgumentException outOfRange) {
             throw GrpcErrors.invalid(outOfRange.getMessage());
@@ -91,16 +89,16 @@ public final class RingRequests {
      * The ring configuration that a request asks for. It builds on the configuration that the ring
      * is changing to, if a change is pending, or else on the current one.
      *
-     * @param cluster is called only if replicas have to be placed
+     * @param hosts gives the members that may get a replica. It is called only if replicas have to
+     *     be placed
      */
     public static Ring.Target target(
             AlterKeyspaceRequest request,
             Ring ring,
-            Supplier<Members> cluster,
+            Supplier<Collection<NodeId>> hosts,
             Zones zones,
             Predicate<NodeId> isUp) {
-        Ring.Target now =
-                ring.target().orElseGet(() -> new Ring.Target(ring.settings(), ring.replicas()));
+        Ring.Target now = ring.goal();
         int named = request.getReplicasCount();
         int usual = named > 0 ? named : now.settings().copies();
         int copies = request.hasCopies() ? request.getCopies() : usual;
@@ -108,12 +106,12 @@ public final class RingRequests {
             RingSettings settings = settings(request, now.settings(), copies);
             if (named == 0 && copies == now.settings().copies())
                 return new Ring.Target(settings, now.replicas());
-            Collection<NodeId> voters = cluster.get().voters();
-            Ring.requireMembers(copies, voters);
+            Collection<NodeId> members = hosts.get();
+            Ring.requireMembers(copies, members);
             List<NodeId> replicas =
                     named > 0
-                            ? named(request.getReplicasList(), copies, voters)
-                            : chosen(ring, copies, voters, zones, isUp);
+                            ? named(request.getReplicasList(), copies, members)
+                            : chosen(ring, copies, members, zones, isUp);
             long newcomers =
                     replicas.stream().filter(node -> !ring.replicas().contains(node)).count();
             if (ring.seats().size() + newcomers > Dot.SEATS_MAX)
@@ -142,13 +140,16 @@ public final class RingRequests {
         return next;
     }
 
-    private static List<NodeId> named(List<String> names, int copies, Collection<NodeId> voters) {
+    private static List<NodeId> named(List<String> names, int copies, Collection<NodeId> members) {
         List<NodeId> replicas =
-                voters.stream().filter(voter -> names.contains(voter.name())).toList();
+                members.stream().filter(node -> names.contains(node.name())).toList();
         if (replicas.size() == copies && names.size() == copies) return replicas;
-        String all = String.join(", ", RingResponses.names(List.copyOf(voters)));
+        String all = String.join(", ", RingResponses.names(List.copyOf(members)));
         throw GrpcErrors.invalid(
-                "the replicas must be " + copies + " different voting members, of " + all);
+                "the replicas must be "
+                        + copies
+                        + " different members, of those that can hold one: "
+                        + all);
     }
 
     /**
@@ -156,8 +157,12 @@ public final class RingRequests {
      * zones. Members that are up come first.
      */
     private static List<NodeId> chosen(
-            Ring ring, int copies, Collection<NodeId> voters, Zones zones, Predicate<NodeId> isUp) {
-        List<NodeId> present = ring.replicas().stream().filter(voters::contains).toList();
+            Ring ring,
+            int copies,
+            Collection<NodeId> members,
+            Zones zones,
+            Predicate<NodeId> isUp) {
+        List<NodeId> present = ring.replicas().stream().filter(members::contains).toList();
         List<NodeId> complete =
                 present.stream().filter(node -> !ring.joining().contains(node)).toList();
         List<NodeId> chosen = new ArrayList<>();
@@ -166,8 +171,8 @@ public final class RingRequests {
                         complete.stream().filter(isUp).toList(),
                         complete,
                         present,
-                        voters.stream().filter(isUp).toList(),
-                        voters)) {
+                        members.stream().filter(isUp).toList(),
+                        members)) {
             List<NodeId> free = best.stream().filter(node -> !chosen.contains(node)).toList();
             chosen.addAll(ring.placement(zones).add(copies, chosen, free));
         }

@@ -7,7 +7,7 @@ import io.quorate.replica.placement.PlacementStatus;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Writes the map of placed groups for the console. */
+/** Writes the map of placed groups and rings for the console. */
 record PlacementJson(JsonText json) {
 
     void write(PlacementStatus status) {
@@ -20,7 +20,7 @@ record PlacementJson(JsonText json) {
                     .end();
         }
         json.endList().list("groups");
-        status.groups().forEach(this::group);
+        status.groupsAndRings().forEach(this::group);
         json.endList().end();
     }
 
@@ -42,7 +42,7 @@ record PlacementJson(JsonText json) {
         json.object("move")
                 .field("from", name(move.from()))
                 .field("to", name(move.to()))
-                .field("reason", move.reason().word())
+                .field("reason", move.reason())
                 .field(
                         "stage",
                         move.isCancelled() ? "cancelled" : NodeStatsJson.word(move.progress()))

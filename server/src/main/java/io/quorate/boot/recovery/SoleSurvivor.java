@@ -8,6 +8,7 @@ import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.PromotionFile;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.EngineKind;
@@ -233,9 +234,11 @@ public final class SoleSurvivor {
                             + " knows it by another one): run --sole-survivor on a member that has"
                             + " its disk");
         }
-        if (storage.roster().directory().hasPlacedGroups()) {
+        Directory directory = storage.roster().directory();
+        if (directory.hasPlacedGroups()
+                || (directory.usesPlacement() && !directory.rings().isEmpty())) {
             throw new StartupException(
-                    "the cluster has placed groups, whose replicas on other nodes would be"
+                    "the cluster uses placement, and the replicas on other nodes would be"
                             + " lost: start all members that are left, and run 'kvctl placement"
                             + " recover'");
         }

@@ -11,7 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
 import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -96,6 +98,24 @@ public record Ring(
         return firstCopies.isPresent();
     }
 
+    /** The target of the running alteration, or else the current settings and replicas. */
+    public Target goal() {
+        return target.orElseGet(() -> new Target(settings, replicas()));
+    }
+
+    /** Whether an alteration is running, or a replica is joining or leaving. */
+    public boolean isChanging() {
+        return target.isPresent() || !holders().equals(at(Stage.FULL));
+    }
+
+    /** The members that may hold a replica: the voters, and other members that hold one. */
+    public SortedSet<NodeId> hosts(Collection<NodeId> voters, Collection<NodeId> members) {
+        var hosts = new TreeSet<>(replicas());
+        hosts.retainAll(members);
+        hosts.addAll(voters);
+        return hosts;
+    }
+
     /** How many replicas the ring was created with. These never had to catch up. */
     public int founders() {
         return firstCopies.orElse(settings.copies());
@@ -124,8 +144,8 @@ public record Ring(
     /**
      * Applies a change to this ring (replica set). Returns an equal ring if nothing changes.
      *
-     * @param members the cluster's voters at the point in the metadata group's log where the change
-     *     is applied
+     * @param members the ring's {@link #hosts} at the point in the metadata group's log where the
+     *     change is applied
      */
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return switch (change) {
@@ -230,7 +250,7 @@ public record Ring(
 
     /**
      * Whether this replica set has caught up with a membership change: no replica remains to be
-     * added or removed. {@code members} are the cluster's voters.
+     * added or removed. {@code members} are those that may hold one.
      */
     public boolean hasFollowed(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members)

@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -105,6 +107,14 @@ public record Directory(
         return sets;
     }
 
+    /** The rings of all quorum keyspaces. */
+    public SortedMap<GroupId, Ring> rings() {
+        var rings = new TreeMap<GroupId, Ring>();
+        for (KeyspaceLocation location : locations)
+            location.ring().ifPresent(ring -> rings.put(location.group(), ring));
+        return rings;
+    }
+
     public boolean hasPlacedGroups() {
         for (KeyspaceLocation location : locations) {
             if (location.placed().isPresent()) return true;
@@ -144,11 +154,26 @@ public record Directory(
         return with(locations.stream().filter(it -> it.keyspace().id() != keyspace).toList());
     }
 
+    /**
+     * The members that may hold a ring's replica. With placement, a learner can get a new one, and
+     * counts until it has handed its rows off.
+     */
+    public List<NodeId> hostsOf(Ring ring, Members cluster) {
+        Set<NodeId> members = cluster.target().ids();
+        SortedSet<NodeId> hosts = ring.hosts(cluster.voters(), members);
+        if (usesPlacement())
+            Stream.concat(ring.goal().replicas().stream(), ring.holders().stream())
+                    .filter(members::contains)
+                    .forEach(hosts::add);
+        return List.copyOf(hosts);
+    }
+
     /** This directory after a ring change; unchanged if the change has no effect. */
     public Directory after(Command.ChangeRing command, Members cluster) {
         return changing(
                 location -> location.group().equals(command.ring()),
-                location -> location.after(command.change(), cluster, zones));
+                location ->
+                        location.after(command.change(), ring -> hostsOf(ring, cluster), zones));
     }
 
     /**

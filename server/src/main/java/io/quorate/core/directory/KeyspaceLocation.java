@@ -20,7 +20,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Where one keyspace lives.
@@ -74,16 +74,6 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return placed().isPresent() ? placed().get().replicaOn(node) : Optional.of(node);
     }
 
-    /** The members that may hold a replica: the voters, and ex-voters that still hold one. */
-    public List<NodeId> hosts(Members cluster) {
-        var hosts = new TreeSet<>(cluster.voters());
-        for (NodeId replica : ring().map(Ring::replicas).orElse(List.of())) {
-            if (!hosts.contains(replica) && cluster.target().ids().contains(replica))
-                hosts.add(replica);
-        }
-        return List.copyOf(hosts);
-    }
-
     /**
      * Plans to move this keyspace's replicas off nodes that were demoted to learners, and returns
      * the new replica set. Empty if no replica is on a learner, or if none can be moved now.
@@ -117,8 +107,8 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return new KeyspaceLocation(number, keyspace, new Route.OnRing(empty));
     }
 
-    KeyspaceLocation after(RingChange change, Members cluster, Zones zones) {
-        return ring().map(old -> on(old.after(change, hosts(cluster), zones))).orElse(this);
+    KeyspaceLocation after(RingChange change, Function<Ring, List<NodeId>> hosts, Zones zones) {
+        return ring().map(old -> on(old.after(change, hosts.apply(old), zones))).orElse(this);
     }
 
     KeyspaceLocation altered(Keyspace withLimits, Optional<Ring.Target> target) {

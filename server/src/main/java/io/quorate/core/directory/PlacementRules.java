@@ -1,6 +1,7 @@
 package io.quorate.core.directory;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
@@ -8,6 +9,7 @@ import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.PlacementChange.BeginMove;
 import io.quorate.core.placement.PlacementChange.CancelMove;
 import io.quorate.core.placement.PlacementChange.EndMove;
+import io.quorate.core.placement.PlacementChange.MoveRing;
 import io.quorate.core.placement.PlacementChange.SetCopies;
 import io.quorate.core.placement.PlacementChange.SetDraining;
 import io.quorate.core.placement.PlacementChange.SetPaused;
@@ -17,6 +19,7 @@ import io.quorate.core.placement.PlacementSettings;
 import io.quorate.core.placement.ReplicaMove;
 import io.quorate.core.placement.ReplicaSet;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -44,6 +47,14 @@ public final class PlacementRules {
                     update(directory, group, isFinished ? ReplicaSet::finish : ReplicaSet::undo);
             case Switchover(GroupId group, _, var voters) ->
                     update(directory, group, set -> set.withVoters(voters));
+            case MoveRing(GroupId group, _, var replicas) -> {
+                KeyspaceLocation location = directory.find(group).orElseThrow();
+                var target =
+                        new Ring.Target(
+                                location.ring().orElseThrow().goal().settings(),
+                                List.copyOf(replicas));
+                yield directory.altered(location.keyspace(), Optional.of(target));
+            }
             case SetCopies(GroupId group, int copies, _) ->
                     directory.with(
                             group,
@@ -127,6 +138,7 @@ public final class PlacementRules {
                             group,
                             set -> whyNotOpen(set, move).or(() -> whyNoEnd(set, isFinished)));
             case Switchover it -> ofPlaced(directory, it.group(), set -> whyNot(it, set));
+            case MoveRing move -> whyNot(move, directory, cluster);
             case SetCopies set -> whyNot(set, directory, cluster);
             case SetDraining(NodeId node, boolean isDraining) ->
                     when(
@@ -188,6 +200,20 @@ public final class PlacementRules {
                         || switchover.voters().isEmpty()
                         || !set.replicas().containsAll(switchover.voters()),
                 "the group's replicas have changed");
+    }
+
+    private static Optional<String> whyNot(MoveRing move, Directory directory, Members cluster) {
+        Optional<Ring> ring =
+                directory
+                        .find(move.group())
+                        .flatMap(KeyspaceLocation::ring)
+                        .filter(its -> its.version() == move.version())
+                        .filter(its -> its.goal().settings().copies() >= move.replicas().size());
+        if (ring.isEmpty()) return Optional.of("the ring has changed");
+        return move.replicas().stream()
+                .filter(node -> !ring.get().replicas().contains(node))
+                .flatMap(node -> whyNoTarget(node, directory, cluster).stream())
+                .findFirst();
     }
 
     /** A leader that has seen the cancel may remove the new learner at any later time. */

@@ -53,8 +53,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      * unsafe. With W=1, this risk only causes a warning.
      *
      * @param cluster the metadata group's members before the change
+     * @param usesPlacement whether learners may have held replicas
      */
-    public AvailabilityImpact ofChange(Members cluster, TargetMembership target, Zones zones) {
+    public AvailabilityImpact ofChange(
+            Members cluster, TargetMembership target, Zones zones, boolean usesPlacement) {
         Set<NodeId> voters = target.voters().keySet();
         int neededInTheEnd =
                 ring.target()
@@ -69,16 +71,22 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         // Assume that new voters are up, because they become voters only once they have caught up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
         present.addAll(up);
-        Ring next = ring.after(new RingChange.Follow(), voters, zones);
+        Ring next = ring.after(new RingChange.Follow(), ring.hosts(voters, target.ids()), zones);
         int after = servingInTheEnd(next, present);
-        SortedSet<NodeId> lost = lostWith(next, cluster);
+        // A learner's replica can be lost while the voters go on, so its vacant seat counts too.
+        int seats =
+                usesPlacement
+                        ? ring.settings().copies()
+                        : Math.max(cluster.voters().size(), ring.holders().size());
+        SortedSet<NodeId> lost = lostWith(next, Math.min(ring.settings().copies(), seats));
         String loss = remark("it loses the writes that only these have", lost);
         // With W=1, losing one disk may lose writes anyway. So only warn about lost writes, instead
         // of refusing the membership change.
         boolean keepsWrites = lost.isEmpty() || ring.settings().w() == 1;
         if (after >= needed())
             return new AvailabilityImpact(keepsWrites, count(after) + pause(next) + loss);
-        Ring unchanged = ring.after(new RingChange.Follow(), cluster.nextVoters(), zones);
+        Set<NodeId> hosts = ring.hosts(cluster.nextVoters(), cluster.target().ids());
+        Ring unchanged = ring.after(new RingChange.Follow(), hosts, zones);
         SortedSet<NodeId> absent = without(next.holders(), present);
         boolean hasNewcomers = !serving.containsAll(among(next.replicas(), present));
         return new AvailabilityImpact(
@@ -116,12 +124,11 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      * waits for the leaving replicas to come back up, and loses no write. This exception does not
      * apply if a remaining replica is down or out of space, since that replica may have the data.
      */
-    private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
+    private SortedSet<NodeId> lostWith(Ring next, int copies) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
         SortedSet<NodeId> joining = without(ring.joining(), serving);
         int kept = without(without(ring.holders(), silent), joining).size();
-        int members = Math.max(cluster.voters().size(), ring.holders().size());
-        int gone = Math.min(ring.settings().copies(), members) - kept;
+        int gone = copies - kept;
         boolean mayHaveData = !serving.isEmpty() || !up.containsAll(next.at(Ring.Stage.FULL));
         return mayHaveData && gone >= ring.settings().w() ? silent : new TreeSet<>();
     }

@@ -48,6 +48,15 @@ public sealed interface PlacementChange {
     record SetCopies(GroupId group, int copies, SortedSet<NodeId> members)
             implements PlacementChange {}
 
+    /**
+     * Alters a ring, so that these nodes become its replicas. Its quorums stay as they are meant to
+     * be.
+     *
+     * @param version that of the ring on which this plan builds
+     */
+    record MoveRing(GroupId group, long version, SortedSet<NodeId> replicas)
+            implements PlacementChange {}
+
     record SetDraining(NodeId node, boolean isDraining) implements PlacementChange {}
 
     record SetPaused(boolean isPaused) implements PlacementChange {}
@@ -63,7 +72,8 @@ public sealed interface PlacementChange {
         SET_DRAINING,
         SET_PAUSED,
         SET_VOTERS,
-        SWITCHOVER
+        SWITCHOVER,
+        MOVE_RING
     }
 
     default void write(RowWriter to) {
@@ -84,6 +94,11 @@ public sealed interface PlacementChange {
                             .varint(it.group.value())
                             .varint(it.after)
                             .list(it.voters, to::node);
+            case MoveRing it ->
+                    to.choice(Kind.MOVE_RING)
+                            .varint(it.group.value())
+                            .varint(it.version)
+                            .list(it.replicas, to::node);
             case SetCopies it ->
                     to.choice(Kind.SET_COPIES)
                             .varint(it.group.value())
@@ -108,6 +123,11 @@ public sealed interface PlacementChange {
             case END_MOVE -> new EndMove(new GroupId(from.intVarint()), from.varint(), from.flag());
             case SWITCHOVER ->
                     new Switchover(
+                            new GroupId(from.intVarint()),
+                            from.varint(),
+                            new TreeSet<>(from.list(from::node)));
+            case MOVE_RING ->
+                    new MoveRing(
                             new GroupId(from.intVarint()),
                             from.varint(),
                             new TreeSet<>(from.list(from::node)));

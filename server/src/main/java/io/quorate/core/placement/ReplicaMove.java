@@ -28,7 +28,7 @@ public record ReplicaMove(
         /** The group has more or fewer replicas than it should. */
         COPIES,
         DRAIN,
-        /** A standby site has too few replicas of the group. */
+        /** A standby site has too few replicas of the group, or has one of a ring. */
         STANDBY,
         /** The move spreads the group over more zones or hosts. */
         SPREAD,

@@ -17,12 +17,14 @@ import java.util.SortedMap;
  * @param members those of group 1
  * @param nodes one for each member
  * @param groups the placed groups that have a leader
+ * @param ringBytes the size of each ring's largest replica
  */
 public record ClusterState(
         Directory directory,
         Members members,
         SortedMap<NodeId, NodeState> nodes,
-        SortedMap<GroupId, Group> groups) {
+        SortedMap<GroupId, Group> groups,
+        SortedMap<GroupId, Long> ringBytes) {
 
     /** A placed group, as its leader's node has reported it. {@code bytes} is its store's size. */
     public record Group(NodeId leader, long bytes) {}
@@ -46,9 +48,9 @@ public record ClusterState(
         return 3 * nodes.values().stream().filter(node -> !node.isUp()).count() >= nodes.size();
     }
 
-    long bytes(GroupId group) {
+    public long bytes(GroupId group) {
         Group reported = groups.get(group);
-        return reported == null ? 0 : reported.bytes();
+        return reported == null ? ringBytes.getOrDefault(group, 0L) : reported.bytes();
     }
 
     /** The spread of replicas on these nodes. Nodes that are no members do not count. */

@@ -1,6 +1,7 @@
 package io.quorate.core.planner;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +20,12 @@ public record Founders(List<NodeId> voters, List<NodeId> learners, Optional<Stri
         List<NodeId> voters = new ArrayList<>();
         List<NodeId> learners = new ArrayList<>();
         Optional<String> why = Optional.empty();
+        var group = new GroupId(cluster.directory().last().value() + 1);
         for (SiteState site : SiteState.of(cluster)) {
             var loads = new NodeLoads(site.cluster());
             loads.reserve(reserved);
-            (site.isPrimary() ? voters : learners).addAll(loads.placeNewGroup(site.copies(copies)));
+            (site.isPrimary() ? voters : learners)
+                    .addAll(loads.placeNewGroup(group, site.copies(copies)));
             if (site.isPrimary() && voters.size() < copies)
                 why =
                         Optional.of(
@@ -31,7 +34,7 @@ public record Founders(List<NodeId> voters, List<NodeId> learners, Optional<Stri
                                         + " of the members can take one of "
                                         + copies
                                         + " copies: "
-                                        + loads.whyNone(voters, 0));
+                                        + loads.whyNone(voters, group));
         }
         return new Founders(voters, learners, why);
     }

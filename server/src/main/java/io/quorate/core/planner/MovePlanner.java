@@ -1,6 +1,8 @@
 package io.quorate.core.planner;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.ReplicaMove;
@@ -24,7 +26,8 @@ import java.util.function.ToIntFunction;
  * Plans the moves of replicas. Its rules have the order of {@link Reason}. Each move improves one
  * rule and harms no earlier one, so the planner comes to rest. No move lowers the number of a
  * group's zones or hosts, unless the group has too many replicas. Each site is planned by itself,
- * the primary one first.
+ * the primary one first. A ring's move takes one of its few seats, and weakens calls with quorums
+ * of their own. So a ring moves only for a drain or a switchover.
  */
 public final class MovePlanner {
 
@@ -34,6 +37,7 @@ public final class MovePlanner {
     private final SiteState site;
     private final ClusterState cluster;
     private final SortedMap<GroupId, ReplicaSet> sets;
+    private final SortedMap<GroupId, Ring> rings;
     private final NodeLoads loads;
 
     /** The plan for all sites, with at most one change for each group. */
@@ -51,6 +55,7 @@ public final class MovePlanner {
         this.site = site;
         this.cluster = site.cluster();
         this.sets = cluster.directory().replicaSets();
+        this.rings = site.isPrimary() ? cluster.directory().rings() : new TreeMap<>();
         this.loads = new NodeLoads(cluster);
         this.changes = changes;
         this.obstacles = obstacles;
@@ -70,8 +75,9 @@ public final class MovePlanner {
         return new MovePlan(List.copyOf(changes.values()), obstacles);
     }
 
-    /** The nodes of a group's replicas in this site. */
+    /** The nodes of a group's replicas in this site, or of all replicas of a ring. */
     private List<NodeId> nodesOf(GroupId group) {
+        if (rings.containsKey(group)) return rings.get(group).replicas();
         return NodeId.nodesOf(sets.get(group).replicas()).stream().filter(site::has).toList();
     }
 
@@ -79,7 +85,9 @@ public final class MovePlanner {
      * How many more replicas than it should a group has in this site; negative if it lacks some.
      */
     private int surplus(GroupId group, List<NodeId> nodes) {
-        return nodes.size() - site.copies(sets.get(group).copies());
+        Ring ring = rings.get(group);
+        return nodes.size()
+                - (ring != null ? ring.settings().copies() : site.copies(sets.get(group).copies()));
     }
 
     private void meetNeeds() {
@@ -104,8 +112,58 @@ public final class MovePlanner {
                 movable.put(group, nodes);
             }
         }
+        rings.forEach((group, ring) -> planRing(group, ring).ifPresent(needs::add));
         needs.sort(Comparator.comparing(Need::reason));
         needs.forEach(this::meet);
+    }
+
+    /** The move that a ring needs. If it has one, this cancels it or names what it waits for. */
+    private Optional<Need> planRing(GroupId group, Ring ring) {
+        if (ring.isChanging()) {
+            if (mustCancel(ring))
+                changes.put(
+                        group,
+                        new PlacementChange.MoveRing(
+                                group, ring.version(), new TreeSet<>(ring.at(Ring.Stage.FULL))));
+            else
+                whyStuck(ring.holders())
+                        .ifPresent(
+                                why ->
+                                        block(
+                                                new Need(group, Reason.REPAIR, Optional.empty()),
+                                                why));
+            return Optional.empty();
+        }
+        // A restored ring, or one with a removed member, first follows the voters by itself.
+        if (!ring.matchesVoters(cluster.directory().hostsOf(ring, cluster.members())))
+            return Optional.empty();
+        return ring.replicas().stream()
+                .filter(node -> !site.has(node))
+                .findFirst()
+                .map(node -> new Need(group, Reason.STANDBY, Optional.of(node)))
+                .or(() -> needOf(group, ring.replicas()));
+    }
+
+    /**
+     * Whether a move of the planner waits for a target that is gone, and has taken no old replica.
+     */
+    private boolean mustCancel(Ring ring) {
+        var move = RingMove.of(ring);
+        return !cluster.directory().placement().isPaused()
+                && ring.target().isPresent()
+                && ring.at(Ring.Stage.FULL).size() == ring.goal().settings().copies()
+                && ring.at(Ring.Stage.RETIRING).isEmpty()
+                && move.leaving().stream()
+                        .anyMatch(node -> cluster.isDraining(node) || !site.has(node))
+                && move.joining().stream()
+                        .filter(cluster.nodes()::containsKey)
+                        .anyMatch(this::isLostAsTarget);
+    }
+
+    private boolean isLostAsTarget(NodeId target) {
+        return cluster.health(target).compareTo(Health.STALLED) >= 0
+                || cluster.isDraining(target)
+                || cluster.nodes().get(target).disk().isFull();
     }
 
     /** Whether a move cannot finish, or keeps the group from a repair that is more urgent. */
@@ -115,9 +173,7 @@ public final class MovePlanner {
                 || cluster.directory().placement().isPaused()) return false;
         NodeId target = move.added().get().node();
         if (!site.has(target)) return false;
-        if (cluster.health(target).compareTo(Health.STALLED) >= 0
-                || cluster.isDraining(target)
-                || cluster.nodes().get(target).disk().isFull()) return true;
+        if (isLostAsTarget(target)) return true;
         boolean isUrgent = move.old().map(old -> isDead(old.node())).orElse(true);
         return !isUrgent
                 && move.reason() != Reason.OPERATOR
@@ -174,7 +230,11 @@ public final class MovePlanner {
     }
 
     private Optional<String> whyWait(Need need, List<NodeId> staying) {
-        if (cluster.directory().placement().isPaused()) return Optional.of("placement is paused");
+        // A pause holds up no part of a switchover.
+        boolean isSwitchover = need.reason == Reason.STANDBY && rings.containsKey(need.group);
+        if (cluster.directory().placement().isPaused() && !isSwitchover)
+            return Optional.of("placement is paused");
+        if (rings.containsKey(need.group)) return whyWait(rings.get(need.group));
         if (!cluster.groups().containsKey(need.group))
             return Optional.of("the group has no leader");
         boolean isOfMember = need.from.filter(cluster.nodes()::containsKey).isPresent();
@@ -190,16 +250,37 @@ public final class MovePlanner {
                 .map(node -> "the group's replica on " + node + " is down");
     }
 
+    /**
+     * An alteration needs all replicas. To give one up may lose writes, so the operator decides.
+     */
+    private Optional<String> whyStuck(List<NodeId> holders) {
+        return holders.stream()
+                .filter(node -> cluster.nodes().containsKey(node) && !cluster.isUp(node))
+                .findFirst()
+                .map(
+                        node ->
+                                "its replica on "
+                                        + node
+                                        + " is down: start that member, or remove it");
+    }
+
+    private Optional<String> whyWait(Ring ring) {
+        // The last seats are kept for the replacement of removed members.
+        return ring.seats().size() >= Dot.SEATS_MAX - ring.settings().copies()
+                ? Optional.of(
+                        "it has had nearly "
+                                + Dot.SEATS_MAX
+                                + " replicas: export it into a new keyspace")
+                : whyStuck(ring.replicas());
+    }
+
     private void moveToBest(Need need, List<NodeId> nodes, List<NodeId> staying) {
         List<NodeId> able = loads.targets(need.group, staying, need.from);
         Spread now = cluster.spread(nodes);
         List<NodeId> fitting =
                 able.stream().filter(node -> cluster.spread(staying, node).covers(now)).toList();
         if (able.isEmpty()) {
-            block(
-                    need,
-                    "no member can take the replica: "
-                            + loads.whyNone(nodes, cluster.bytes(need.group)));
+            block(need, "no member can take the replica: " + loads.whyNone(nodes, need.group));
         } else if (fitting.isEmpty()) {
             boolean isZone = cluster.spread(staying, able.getFirst()).zones() < now.zones();
             block(
@@ -233,12 +314,20 @@ public final class MovePlanner {
     }
 
     private void begin(Need need, Optional<NodeId> to) {
-        changes.put(
-                need.group,
-                new PlacementChange.BeginMove(
-                        need.group, sets.get(need.group).moves(), need.from, to, need.reason));
+        changes.put(need.group, change(need, to));
         loads.add(need.group, need.from, to);
         movable.remove(need.group);
+    }
+
+    private PlacementChange change(Need need, Optional<NodeId> to) {
+        Ring ring = rings.get(need.group);
+        if (ring == null)
+            return new PlacementChange.BeginMove(
+                    need.group, sets.get(need.group).moves(), need.from, to, need.reason);
+        var replicas = new TreeSet<>(ring.replicas());
+        need.from.ifPresent(replicas::remove);
+        to.ifPresent(replicas::add);
+        return new PlacementChange.MoveRing(need.group, ring.version(), replicas);
     }
 
     private void widenSpreads() {

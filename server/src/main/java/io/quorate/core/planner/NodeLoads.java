@@ -1,6 +1,7 @@
 package io.quorate.core.planner;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.ReplicaSet;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** What the nodes will hold when all moves have finished, and so which can take another replica. */
@@ -29,7 +31,9 @@ public final class NodeLoads {
 
     private static final class Load {
         int replicas;
+
         int leaving;
+        int rings;
         int moves;
         long comingBytes;
         long leavingBytes;
@@ -37,6 +41,7 @@ public final class NodeLoads {
     }
 
     private final ClusterState cluster;
+    private final Set<GroupId> rings;
     private final Map<NodeId, Load> loads = new LinkedHashMap<>();
 
     /** The stores that every node holds: group 1, the rings, and the groups on all members. */
@@ -45,10 +50,11 @@ public final class NodeLoads {
     public NodeLoads(ClusterState cluster) {
         this.cluster = cluster;
         SortedMap<GroupId, ReplicaSet> sets = cluster.directory().replicaSets();
+        rings = cluster.directory().rings().keySet();
         commonStores = 1 + cluster.directory().locations().size() - sets.size();
         sets.forEach(
                 (group, set) -> {
-                    for (NodeId replica : set.replicas()) of(replica.node()).replicas++;
+                    reserve(NodeId.nodesOf(set.replicas()));
                     set.move()
                             .ifPresent(
                                     move ->
@@ -57,8 +63,22 @@ public final class NodeLoads {
                                                     move.old().map(NodeId::node),
                                                     move.added().map(NodeId::node)));
                 });
+        cluster.directory().rings().forEach(this::addRing);
         for (NodeState node : cluster.nodes().values())
             of(node.id()).whyNoTarget = whyNoTarget(node);
+    }
+
+    private void addRing(GroupId group, Ring ring) {
+        ring.goal().replicas().forEach(node -> of(node).rings++);
+        // A move that waits for a node must not hold up the repair of that node's other replicas.
+        if (ring.holders().stream()
+                .allMatch(node -> !cluster.nodes().containsKey(node) || cluster.isUp(node)))
+            RingMove.of(ring).joining().forEach(node -> addTransfer(group, node));
+    }
+
+    private void addTransfer(GroupId group, NodeId to) {
+        of(to).moves++;
+        of(to).comingBytes += cluster.bytes(group);
     }
 
     private Optional<String> whyNoTarget(NodeState node) {
@@ -73,6 +93,12 @@ public final class NodeLoads {
 
     /** Counts a move. */
     void add(GroupId group, Optional<NodeId> from, Optional<NodeId> to) {
+        to.ifPresent(node -> addTransfer(group, node));
+        if (rings.contains(group)) {
+            to.ifPresent(node -> of(node).rings++);
+            return;
+        }
+        to.ifPresent(node -> of(node).replicas++);
         from.map(this::of)
                 .ifPresent(
                         load -> {
@@ -80,13 +106,6 @@ public final class NodeLoads {
                             load.leaving++;
                             load.moves++;
                             load.leavingBytes += cluster.bytes(group);
-                        });
-        to.map(this::of)
-                .ifPresent(
-                        load -> {
-                            load.replicas++;
-                            load.moves++;
-                            load.comingBytes += cluster.bytes(group);
                         });
     }
 
@@ -105,14 +124,30 @@ public final class NodeLoads {
                 && !disk.isNegligible(cluster.bytes(group));
     }
 
-    /** Why a node cannot take a replica of this size; empty if it can. */
+    /** Why a node cannot take a replica of a placed group of this size; empty if it can. */
     public Optional<String> whyNot(NodeId node, long bytes) {
+        Load load = of(node);
+        return whyNoRing(node, bytes)
+                .or(
+                        () ->
+                                commonStores + load.replicas + load.leaving
+                                                >= cluster.nodes().get(node).capacity()
+                                        ? Optional.of(node + " can hold no more groups")
+                                        : Optional.empty());
+    }
+
+    private Optional<String> whyNot(NodeId node, GroupId group) {
+        return rings.contains(group)
+                ? whyNoRing(node, cluster.bytes(group))
+                : whyNot(node, cluster.bytes(group));
+    }
+
+    /** The same for a ring, of which every node has a store already. */
+    public Optional<String> whyNoRing(NodeId node, long bytes) {
         NodeState state = cluster.nodes().get(node);
         if (state == null) return Optional.of(node + " is not a member");
         Load load = of(node);
         if (load.whyNoTarget.isPresent()) return load.whyNoTarget;
-        if (commonStores + load.replicas + load.leaving >= state.capacity())
-            return Optional.of(node + " can hold no more groups");
         long coming = load.comingBytes + bytes;
         if (state.disk().isNegligible(coming)
                 || state.disk().percentWith(coming) < TARGET_PERCENT_MAX) return Optional.empty();
@@ -132,35 +167,35 @@ public final class NodeLoads {
         Collections.rotate(targets, group.value());
         targets.removeAll(staying);
         leaving.ifPresent(targets::remove);
-        targets.removeIf(node -> whyNot(node, cluster.bytes(group)).isPresent());
+        targets.removeIf(node -> whyNot(node, group).isPresent());
         Map<NodeId, Spread> spreads = new LinkedHashMap<>();
         targets.forEach(node -> spreads.put(node, cluster.spread(staying, node)));
         targets.sort(
                 Comparator.<NodeId, Spread>comparing(spreads::get)
                         .reversed()
+                        .thenComparingInt(node -> rings.contains(group) ? of(node).rings : 0)
                         .thenComparingInt(this::replicas));
         return targets;
     }
 
-    /** The nodes for the next new group; fewer than its copies if too few can take one. */
-    List<NodeId> placeNewGroup(int copies) {
-        var group = new GroupId(cluster.directory().last().value() + 1);
+    /** The nodes for a new group; fewer than its copies if too few can take one. */
+    List<NodeId> placeNewGroup(GroupId group, int copies) {
         List<NodeId> nodes = new ArrayList<>();
         for (int i = 0; i < copies; i++)
             targets(group, nodes, Optional.empty()).stream().findFirst().ifPresent(nodes::add);
         return nodes;
     }
 
-    /** Counts the replicas of a group whose creation is not in the directory yet. */
+    /** Counts the replicas of a placed group. */
     void reserve(Collection<NodeId> nodes) {
         for (NodeId node : nodes) of(node).replicas++;
     }
 
-    /** Why nodes cannot take a replica of this size: the first few reasons. */
-    String whyNone(Collection<NodeId> holders, long bytes) {
+    /** Why nodes cannot take a replica of a group: the first few reasons. */
+    String whyNone(Collection<NodeId> holders, GroupId group) {
         List<String> reasons = new ArrayList<>();
         for (NodeId node : cluster.nodes().keySet()) {
-            if (!holders.contains(node)) whyNot(node, bytes).ifPresent(reasons::add);
+            if (!holders.contains(node)) whyNot(node, group).ifPresent(reasons::add);
         }
         if (reasons.isEmpty())
             return "every member"

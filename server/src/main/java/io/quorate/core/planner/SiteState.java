@@ -47,7 +47,8 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
         var others = new TreeSet<>(all.nodes().keySet());
         others.removeAll(nodes.keySet());
         return new SiteState(
-                new ClusterState(all.directory(), all.members(), nodes, all.groups()),
+                new ClusterState(
+                        all.directory(), all.members(), nodes, all.groups(), all.ringBytes()),
                 others,
                 isPrimary);
     }

@@ -91,7 +91,7 @@ public final class GroupReconciler {
         this.scheduler = scheduler;
         this.follow = follow;
         this.announcedZones = announcedZones;
-        this.rings = new RingReconciler(scheduler, this);
+        this.rings = new RingReconciler(self, scheduler, this);
         this.balancer = new LeaderBalancer(self);
         this.host = host;
         this.placement = new PlacementReconciler(self, scheduler, this, groups, host);

@@ -1,6 +1,7 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -115,7 +116,7 @@ public final class PlacementReconciler {
         ManagedGroup first = reconciler.first();
         SortedSet<NodeId> members = first.engine.view().members().ids();
         reports.expect(members);
-        reporter.report(nowNanos, directory, groups, scheduler);
+        reporter.report(nowNanos, directory, groups, reconciler.rings(), scheduler);
         if (first.engine.view().leads() && ledTerm != first.engine.view().round()) {
             ledTerm = first.engine.view().round();
             downSinceNanos.clear();
@@ -133,13 +134,24 @@ public final class PlacementReconciler {
         Map<GroupId, SeenMove> before = new TreeMap<>(seenMoves);
         seenMoves.clear();
         for (KeyspaceLocation location : directory.locations()) {
-            Optional<ReplicaSet> set = location.placed().filter(its -> its.move().isPresent());
-            if (set.isEmpty()) continue;
+            Optional<Long> number = openMove(location);
+            if (number.isEmpty()) continue;
             SeenMove seen = before.get(location.group());
-            boolean isSame = seen != null && seen.number == set.get().moves();
-            seenMoves.put(
-                    location.group(), isSame ? seen : new SeenMove(set.get().moves(), nowNanos));
+            boolean isSame = seen != null && seen.number == number.get();
+            seenMoves.put(location.group(), isSame ? seen : new SeenMove(number.get(), nowNanos));
         }
+    }
+
+    /** A number that tells an open move from the one before. Rings do not count their moves. */
+    private static Optional<Long> openMove(KeyspaceLocation location) {
+        return location.placed()
+                .filter(set -> set.move().isPresent())
+                .map(ReplicaSet::moves)
+                .or(
+                        () ->
+                                location.ring()
+                                        .filter(Ring::isChanging)
+                                        .map(ring -> (long) ring.goal().replicas().hashCode()));
     }
 
     /** The placement as this node sees it. */
@@ -244,11 +256,20 @@ public final class PlacementReconciler {
                     node ->
                             led.put(
                                     group,
-                                    new ClusterState.Group(
-                                            node,
-                                            reports.of(node, group).orElseThrow().storeBytes())));
+                                    new ClusterState.Group(node, reports.storeBytes(node, group))));
         }
-        return new ClusterState(directory, members, nodes, led);
+        SortedMap<GroupId, Long> ringBytes = new TreeMap<>();
+        directory
+                .rings()
+                .forEach(
+                        (id, ring) ->
+                                ringBytes.put(
+                                        id,
+                                        ring.holders().stream()
+                                                .mapToLong(node -> reports.storeBytes(node, id))
+                                                .max()
+                                                .orElse(0)));
+        return new ClusterState(directory, members, nodes, led, ringBytes);
     }
 
     private Health health(NodeId node) {

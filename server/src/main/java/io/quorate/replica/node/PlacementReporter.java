@@ -61,6 +61,7 @@ final class PlacementReporter {
             long nowNanos,
             Directory directory,
             SortedMap<GroupId, ManagedGroup> groups,
+            RingReconciler rings,
             GroupScheduler scheduler) {
         SortedMap<GroupId, Leadership> led = new TreeMap<>();
         List<ManagedGroup> held = new ArrayList<>();
@@ -91,6 +92,10 @@ final class PlacementReporter {
                     new ReplicaReport(
                             managed.state.storeBytes(),
                             Optional.ofNullable(led.get(managed.group))));
+        rings.sizes()
+                .forEach(
+                        (ring, bytes) ->
+                                replicas.put(ring, new ReplicaReport(bytes, Optional.empty())));
         DiskUsage disk = host.disk();
         var report =
                 new Report(

@@ -15,13 +15,15 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.dynamo.RingReplica;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.TreeSet;
 
 /**
  * Keeps a node's rings (quorum keyspaces) in sync with group 1, the metadata group. It tells each
@@ -33,40 +35,45 @@ public final class RingReconciler {
 
     private static final class RingView {
         private final Outbox outbox;
-        private final Supplier<Ring> replicaRing;
+        private final RingReplica replica;
         private long ringVersion = -1;
         private List<NodeId> voters = List.of();
         private KeyspaceLimits limits = KeyspaceLimits.NONE;
         private int clusterVersion = ClusterVersion.WITH_GROUPS;
 
-        RingView(Outbox outbox, Supplier<Ring> replicaRing) {
+        RingView(Outbox outbox, RingReplica replica) {
             this.outbox = outbox;
-            this.replicaRing = replicaRing;
+            this.replica = replica;
         }
     }
 
+    private final NodeId self;
     private final GroupScheduler scheduler;
     private final GroupReconciler groups;
     private final Map<GroupId, RingView> views = new TreeMap<>();
 
-    RingReconciler(GroupScheduler scheduler, GroupReconciler groups) {
+    RingReconciler(NodeId self, GroupScheduler scheduler, GroupReconciler groups) {
+        this.self = self;
         this.scheduler = scheduler;
         this.groups = groups;
     }
 
-    /**
-     * Begins to manage a ring whose replica has just been registered.
-     *
-     * @param replicaRing supplies the newest ring configuration that the replica knows
-     */
-    public void register(GroupId ring, Outbox outbox, Supplier<Ring> replicaRing) {
-        views.put(ring, new RingView(outbox, replicaRing));
+    /** Begins to manage a ring whose replica has just been registered. */
+    public void register(GroupId ring, Outbox outbox, RingReplica replica) {
+        views.put(ring, new RingView(outbox, replica));
         reconcile();
     }
 
     /** The limits of a ring's keyspace, as this node's directory has them. */
     public Optional<KeyspaceLimits> limitsOf(GroupId ring) {
         return Optional.ofNullable(views.get(ring)).map(view -> view.limits);
+    }
+
+    /** The size of the keys and values that this node holds of each ring. */
+    SortedMap<GroupId, Long> sizes() {
+        SortedMap<GroupId, Long> sizes = new TreeMap<>();
+        views.forEach((ring, view) -> sizes.put(ring, view.replica.status().bytes()));
+        return sizes;
     }
 
     public void unregister(GroupId ring) {
@@ -76,30 +83,35 @@ public final class RingReconciler {
     void reconcile() {
         if (views.isEmpty()) return;
         Members cluster = groups.first().engine.view().members();
-        for (KeyspaceLocation location : groups.directory().locations()) {
+        Directory directory = groups.directory();
+        for (KeyspaceLocation location : directory.locations()) {
             GroupId ring = location.group();
             RingView view = views.get(ring);
             if (view == null) continue;
-            sendUpdates(ring, view, location.ring().orElseThrow(), location.hosts(cluster));
+            Ring current = location.ring().orElseThrow();
+            var hosts = new TreeSet<>(directory.hostsOf(current, cluster));
+            // A former replica drops its rows only if it is among these, and so was not removed.
+            if (directory.usesPlacement() && cluster.target().ids().contains(self)) hosts.add(self);
+            sendUpdates(ring, view, current, List.copyOf(hosts));
             if (!view.limits.equals(location.keyspace().limits())) {
                 view.limits = location.keyspace().limits();
                 var quota = new ClusterUpdate.Quota(view.limits.keysMax(), view.limits.bytesMax());
                 update(ring, quota);
             }
             adoptIfAhead(ring);
-            moveToVoters(ring);
+            if (!directory.usesPlacement()) moveToVoters(ring);
         }
     }
 
     /**
      * Moves a quorum keyspace's replicas to the new primary site after a switchover. It proposes an
-     * ordinary keyspace alteration, so the old replicas serve until the move is complete.
+     * ordinary keyspace alteration, so the old replicas serve until the move is complete. With
+     * placement, the planner does this instead.
      */
     private void moveToVoters(GroupId ring) {
         ManagedGroup firstGroup = groups.first();
-        if (!firstGroup.isIdleLeader()
-                || firstGroup.engine.view().members().switchovers() == 0
-                || aheadOfDirectory(ring).isPresent()) return;
+        if (!firstGroup.isIdleLeader() || aheadOfDirectory(ring).isPresent()) return;
+
         Directory applied = firstGroup.state.directory();
         Members cluster = firstGroup.state.members().orElse(Members.NONE);
         Optional<KeyspaceLocation> location = applied.find(ring);
@@ -125,7 +137,7 @@ public final class RingReconciler {
         Optional<Ring> applied =
                 groups.first().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
         return Optional.ofNullable(views.get(ring))
-                .map(view -> view.replicaRing.get())
+                .map(view -> view.replica.ring())
                 .filter(known -> applied.filter(known::isNewerThan).isPresent());
     }
 

@@ -74,8 +74,13 @@ public final class NodeReports {
     }
 
     /** What a node has last reported of its replica of a group. */
-    public Optional<ReplicaReport> of(NodeId node, GroupId group) {
+    private Optional<ReplicaReport> of(NodeId node, GroupId group) {
         return of(node).map(report -> report.replicas().get(group));
+    }
+
+    /** The size of a node's replica of a group or ring; 0 if it has reported none. */
+    public long storeBytes(NodeId node, GroupId group) {
+        return of(node, group).map(ReplicaReport::storeBytes).orElse(0L);
     }
 
     public boolean isUp(NodeId node) {

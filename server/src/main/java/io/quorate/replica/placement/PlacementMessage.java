@@ -19,7 +19,7 @@ public sealed interface PlacementMessage extends PeerMessage {
      * A node's report to all others.
      *
      * @param knowsFirstLeader whether the node knows a leader of group 1
-     * @param replicas its replicas of placed groups
+     * @param replicas its replicas of placed groups and rings
      */
     record Report(
             DiskUsage disk, boolean knowsFirstLeader, SortedMap<GroupId, ReplicaReport> replicas)

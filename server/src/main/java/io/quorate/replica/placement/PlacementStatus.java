@@ -1,6 +1,7 @@
 package io.quorate.replica.placement;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.ReplicaSetSync.Progress;
 import io.quorate.core.engine.GroupId;
@@ -11,7 +12,7 @@ import io.quorate.core.planner.ClusterState;
 import io.quorate.core.planner.MovePlan;
 import io.quorate.core.planner.MovePlanner;
 import io.quorate.core.planner.NodeState;
-import io.quorate.replica.placement.PlacementMessage.ReplicaReport;
+import io.quorate.core.planner.RingMove;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,21 +20,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
-/** Where the placed groups are, as one node sees it, for operators. All ids are those of nodes. */
-public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List<Group> groups) {
+/**
+ * Where the placed groups and rings are, as one node sees it, for operators. All ids are those of
+ * nodes.
+ */
+public record PlacementStatus(
+        PlacementSettings settings, List<Node> nodes, List<Group> groups, List<Group> rings) {
 
     /** The status of a cluster that does not use placement. */
     public static final PlacementStatus NONE =
-            new PlacementStatus(PlacementSettings.NONE, List.of(), List.of());
+            new PlacementStatus(PlacementSettings.NONE, List.of(), List.of(), List.of());
 
     /** A member. {@code isVoter} says whether it votes in group 1. */
     public record Node(NodeState state, boolean isVoter, boolean isDraining) {}
 
     /**
-     * A placed group.
+     * A placed group or a ring.
      *
      * @param replicas its nodes, without the one that a move is filling
      * @param learners those of them whose replicas have no vote
@@ -60,13 +67,14 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
     /**
      * An open move.
      *
+     * @param reason the word of a {@link ReplicaMove.Reason}, or {@code alteration} for a ring
      * @param copiedBytes the size of the new replica's store
      * @param ageNanos for how long this node has known the move
      */
     public record Move(
             Optional<NodeId> from,
             Optional<NodeId> to,
-            ReplicaMove.Reason reason,
+            String reason,
             boolean isCancelled,
             Progress progress,
             long copiedBytes,
@@ -89,9 +97,14 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
                 .obstacles()
                 .forEach(its -> obstacles.putIfAbsent(its.group(), its));
         List<Group> groups = new ArrayList<>();
+        List<Group> rings = new ArrayList<>();
         for (KeyspaceLocation location : cluster.directory().locations()) {
-            if (location.placed().isEmpty()) continue;
             GroupId id = location.group();
+            Optional<MovePlan.Obstacle> obstacle = Optional.ofNullable(obstacles.get(id));
+            long ageNanos = moveAgeNanos.applyAsLong(id);
+            if (location.ring().isPresent() && cluster.directory().usesPlacement())
+                rings.add(ring(location, cluster, reports, ageNanos, obstacle));
+            if (location.placed().isEmpty()) continue;
             ReplicaSet set = location.placed().get();
 
             Optional<NodeId> last = reports.lastLeader(id, set).map(NodeReports.Leader::node);
@@ -109,11 +122,42 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
                             Optional.ofNullable(cluster.groups().get(id))
                                     .map(ClusterState.Group::leader),
                             storeBytes(reports, last, id),
-                            set.move()
-                                    .map(_ -> move(id, set, reports, moveAgeNanos.applyAsLong(id))),
-                            Optional.ofNullable(obstacles.get(id))));
+                            set.move().map(_ -> move(id, set, reports, ageNanos)),
+                            obstacle));
         }
-        return new PlacementStatus(settings, nodes, groups);
+        return new PlacementStatus(settings, nodes, groups, rings);
+    }
+
+    private static Group ring(
+            KeyspaceLocation location,
+            ClusterState cluster,
+            NodeReports reports,
+            long ageNanos,
+            Optional<MovePlan.Obstacle> obstacle) {
+        Ring ring = location.ring().orElseThrow();
+        var change = RingMove.of(ring);
+        Optional<NodeId> to = change.joining().stream().findFirst();
+        Progress progress = ring.joining().isEmpty() ? Progress.WAITING : Progress.COPYING;
+        var move =
+                new Move(
+                        change.leaving().stream().findFirst(),
+                        to,
+                        "alteration",
+                        false,
+                        to.isEmpty() ? Progress.SWITCHING : progress,
+                        storeBytes(reports, to, location.group()),
+                        ageNanos);
+        return new Group(
+                location.group(),
+                location.keyspace().name(),
+                ring.goal().settings().copies(),
+                change.sources(),
+                new TreeSet<>(),
+                (int) change.sources().stream().filter(cluster::isUp).count(),
+                Optional.empty(),
+                cluster.bytes(location.group()),
+                Optional.of(move).filter(its -> its.from.isPresent() || its.to.isPresent()),
+                obstacle);
     }
 
     private static Move move(GroupId group, ReplicaSet set, NodeReports reports, long ageNanos) {
@@ -128,7 +172,7 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
         return new Move(
                 move.old().map(NodeId::node),
                 to,
-                move.reason(),
+                move.reason().word(),
                 move.isCancelled(),
                 progress,
                 storeBytes(reports, to, group),
@@ -136,9 +180,12 @@ public record PlacementStatus(PlacementSettings settings, List<Node> nodes, List
     }
 
     private static long storeBytes(NodeReports reports, Optional<NodeId> node, GroupId group) {
-        return node.flatMap(its -> reports.of(its, group))
-                .map(ReplicaReport::storeBytes)
-                .orElse(0L);
+        return node.map(its -> reports.storeBytes(its, group)).orElse(0L);
+    }
+
+    /** The placed groups, and then the rings. */
+    public Stream<Group> groupsAndRings() {
+        return Stream.concat(groups.stream(), rings.stream());
     }
 
     public long count(Predicate<Group> condition) {

@@ -1,7 +1,6 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.causal.Ring;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
@@ -22,6 +21,15 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
     /** The largest standby lag, in heartbeat periods, at which a switchover is allowed. */
     private static final int LAG_PERIODS_MAX = 6;
 
+    /** Whether a node is a learner. With placement, those of the primary site keep their rings. */
+    private boolean mustGiveUpRings(NodeId node) {
+        Members cluster = context.members();
+        Optional<String> site = context.siteOf(node);
+        boolean isPrimary = cluster.voters().stream().map(context::siteOf).anyMatch(site::equals);
+        return cluster.staysLearner(node)
+                && !(isPrimary && context.host.directory().usesPlacement());
+    }
+
     StandbyStatus status(Optional<String> fence) {
         Directory directory = context.host.directory();
         Members cluster = context.members();
@@ -30,7 +38,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         for (KeyspaceLocation location : directory.locations()) {
             if (location.ring().isEmpty()) continue;
             rings.add(location.keyspace().name());
-            if (location.ring().get().holders().stream().anyMatch(cluster::staysLearner))
+            if (location.ring().get().holders().stream().anyMatch(this::mustGiveUpRings))
                 moving.add(location.keyspace().name());
         }
         return new StandbyStatus(
@@ -165,12 +173,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         for (KeyspaceLocation location : context.host.directory().locations()) {
             int copies =
                     location.ring()
-                            .map(
-                                    ring ->
-                                            ring.target()
-                                                    .map(Ring.Target::settings)
-                                                    .orElse(ring.settings())
-                                                    .copies())
+                            .map(ring -> ring.goal().settings().copies())
                             .or(() -> location.placed().map(ReplicaSet::copies))
                             .orElse(0);
             String needs = "keyspace " + location.keyspace().name() + " has " + copies + " copies";

@@ -12,7 +12,7 @@ function role({replicas, learners, leader, move}, id) {
 }
 
 function note({move, obstacle, bytes}) {
-  if (!move) return obstacle ?? "";
+  if (obstacle || !move) return obstacle ?? "";
   const copied = move.stage === "copying" ? `, ${mebibytes(move.bytes)} of ${mebibytes(bytes)}` : "";
   return `${move.reason}: ${move.stage}${copied}`;
 }

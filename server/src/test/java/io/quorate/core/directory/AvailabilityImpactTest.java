@@ -58,7 +58,8 @@ final class AvailabilityImpactTest {
                         .ofChange(
                                 Members.withoutAddresses(ids(1, 2, 3), List.of()),
                                 Members.withoutAddresses(ids(1, 2), List.of()).target(),
-                                Zones.NONE));
+                                Zones.NONE,
+                                false));
     }
 
     @Test
@@ -68,7 +69,8 @@ final class AvailabilityImpactTest {
                         .ofChange(
                                 Members.withoutAddresses(ids(1, 2, 3, 4, 5), List.of()),
                                 Members.withoutAddresses(ids(3, 4, 5), List.of()).target(),
-                                Zones.NONE);
+                                Zones.NONE,
+                                false);
         assertEquals(
                 "would have 0 of 3 replicas, and needs 2 for R=2 W=2;"
                         + " no replica can join without: n1, n2",

@@ -55,7 +55,7 @@ final class AvailabilityTest {
     private static AvailabilityImpact change(
             Ring ring, String up, String serving, String from, String to) {
         return new RingAvailability(ring, ids(up), ids(serving))
-                .ofChange(voters(from), to(to), Zones.NONE);
+                .ofChange(voters(from), to(to), Zones.NONE, false);
     }
 
     @Test
@@ -197,5 +197,19 @@ final class AvailabilityTest {
         assertEquals(
                 new AvailabilityImpact(false, "still takes keys over from n1"),
                 new RingAvailability(moving, ids("1234"), ids("23")).ofStop(ids("1")));
+    }
+
+    @Test
+    void withPlacementTheLastOfWDeadReplicasIsNotRemovedUnasked() {
+        Ring ring = ring("12345", 3, 3).after(new RingChange.Follow(), ids("123"), Zones.NONE);
+        for (int seat = 0; seat < 5; seat++)
+            ring = ring.after(new RingChange.Left(seat), ids("123"), Zones.NONE);
+        var availability = new RingAvailability(ring, ids("12"), ids("12"));
+
+        AvailabilityImpact impact =
+                availability.ofChange(voters("123"), to("124"), Zones.NONE, true);
+
+        assertTrue(impact.toString().contains("it loses the writes"), impact::toString);
+        assertFalse(impact.isSafe());
     }
 }

@@ -7,10 +7,6 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
-import io.quorate.core.command.Keyspace;
-import io.quorate.core.command.Route;
-import io.quorate.core.command.Usage;
-import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.placement.Zones;
@@ -41,17 +37,14 @@ class RingHostsTest {
                         Bytes.wrap(new byte[Ring.SECRET_BYTES]),
                         List.of(EAST),
                         Zones.NONE);
-        var location =
-                new KeyspaceLocation(
-                        new GroupId(2), Keyspace.ofDefault(Usage.NONE), new Route.OnRing(ring));
         Members west =
                 Members.settled(
                         new TreeMap<>(Map.of(WEST, "w:1")), new TreeMap<>(Map.of(EAST, "e:1")));
         Members back = begun(west, new MembershipChange.Switchover(new TreeSet<>(Set.of(EAST)), 2));
         Members removed = begun(west, new MembershipChange.Remove(new TreeSet<>(Set.of(EAST))));
 
-        assertEquals(List.of(EAST, WEST), location.hosts(west));
-        assertEquals(List.of(EAST, WEST), location.hosts(back));
-        assertEquals(List.of(WEST), location.hosts(removed));
+        assertEquals(List.of(EAST, WEST), Directory.EMPTY.hostsOf(ring, west));
+        assertEquals(List.of(EAST, WEST), Directory.EMPTY.hostsOf(ring, back));
+        assertEquals(List.of(WEST), Directory.EMPTY.hostsOf(ring, removed));
     }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 final class MovePlannerTest {
@@ -214,5 +215,72 @@ final class MovePlannerTest {
         cluster.apply(new PlacementChange.SetDraining(node(1), true));
 
         assertEquals(Optional.empty(), VoterPlanner.plan(cluster.state()));
+    }
+
+    @Test
+    void ringsMoveOnlyOffADrainingNodeAndAlsoToLearners() {
+        var cluster = new PlannedCluster(3).grow(3, 3).createRings(4).grow(4, 3);
+        cluster.apply(new PlacementChange.SetVoters(3));
+        assertEquals(0, cluster.rest());
+
+        cluster.apply(new PlacementChange.SetDraining(node(1), true));
+        assertEquals(4, cluster.rest());
+        assertEquals(List.of(2L, 2L), List.of(cluster.replicasOn(4), cluster.replicasOn(7)));
+        cluster.assertSpread(3, 3);
+        assertEquals(2, cluster.ring(SECOND).settings().w());
+    }
+
+    @Test
+    void onlyTheOperatorGivesUpARingsDeadReplica() {
+        var cluster = new PlannedCluster(3).grow(5, 1).createRings(1);
+        cluster.apply(new PlacementChange.SetDraining(node(2), true));
+        cluster.set(1, Health.DEAD);
+
+        assertEquals(0, cluster.rest());
+        assertEquals(
+                List.of("its replica on n01 is down: start that member, or remove it"),
+                obstacles(cluster));
+    }
+
+    @Test
+    void ringsThatWaitForADeadNodeSaySoAndHoldUpNoRepair() {
+        var cluster = new PlannedCluster(3).grow(3, 1).createRings(2).create(1).grow(1, 1);
+        for (GroupId ring : List.of(SECOND, new GroupId(3)))
+            cluster.apply(
+                    new PlacementChange.MoveRing(
+                            ring,
+                            cluster.ring(ring).version(),
+                            new TreeSet<>(List.of(node(1), node(3), node(4)))));
+        cluster.set(1, Health.DEAD);
+
+        assertEquals(1, cluster.rest());
+        assertEquals(
+                List.of("its replica on n01 is down: start that member, or remove it"),
+                obstacles(cluster));
+    }
+
+    @Test
+    void aRingsMoveToASilentNodeIsCalledOffAndALateOneIsIgnored() {
+        var cluster = new PlannedCluster(3).grow(4, 1).createRings(1);
+        cluster.apply(new PlacementChange.SetDraining(node(1), true));
+        PlacementChange move = cluster.plan().changes().getFirst();
+        cluster.apply(move);
+        cluster.set(4, Health.STALLED);
+        assertEquals(1, cluster.rest());
+
+        cluster.apply(move);
+        assertEquals(List.of(node(1), node(2), node(3)), cluster.ring(SECOND).goal().replicas());
+    }
+
+    @Test
+    void aRingFollowsTheVotesToAnotherSite() {
+        var cluster = new PlannedCluster(3).grow(3, 1).in("west").grow(3, 1).createRings(1);
+        cluster.apply(new PlacementChange.SetVoters(3));
+        cluster.apply(new PlacementChange.SetPaused(true));
+        assertEquals(0, cluster.rest());
+
+        cluster.switchTo(4, 5, 6);
+        assertEquals(3, cluster.rest());
+        assertEquals(List.of(node(4), node(5), node(6)), cluster.ring(SECOND).goal().replicas());
     }
 }

@@ -3,7 +3,12 @@ package io.quorate.core.planner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Route;
@@ -16,6 +21,7 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.planner.NodeState.Health;
 
 import java.util.ArrayList;
@@ -25,7 +31,9 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A directory with its nodes, on which the planners' changes are applied by the real rules. */
 final class PlannedCluster {
@@ -103,6 +111,41 @@ final class PlannedCluster {
         return this;
     }
 
+    /** Creates rings of three copies on the voters. */
+    PlannedCluster createRings(int rings) {
+        var settings = new RingSettings(3, 2, 2, RingSettings.Conflict.SIBLINGS);
+        for (int i = 0; i < rings; i++)
+            add(
+                    new Route.OnRing(
+                            Ring.create(
+                                    settings,
+                                    Bytes.wrap(new byte[Ring.SECRET_BYTES]),
+                                    voters,
+                                    Zones.NONE)));
+        return this;
+    }
+
+    /** Takes each step that a ring's replicas would ask for, until its alteration has ended. */
+    private void finishAlteration(GroupId group) {
+        for (int round = 0; ring(group).isChanging(); round++) {
+            Ring ring = ring(group);
+            assertTrue(round < ROUNDS_MAX, ring::toString);
+            List<RingChange> steps =
+                    new ArrayList<>(
+                            List.of(
+                                    new RingChange.Follow(),
+                                    new RingChange.Advance(ring.version())));
+            for (int seat = 0; seat < ring.seats().size(); seat++)
+                steps.addAll(List.of(new RingChange.Joined(seat), new RingChange.Left(seat)));
+            for (RingChange step : steps)
+                directory = directory.after(new Command.ChangeRing(group, step), state().members());
+        }
+    }
+
+    Ring ring(GroupId group) {
+        return directory.rings().get(group);
+    }
+
     /** Creates a group on all members, and then sets its copies. */
     void createOnAll(int copies) {
         add(new Route.InGroup(EngineKind.RAFT, Members.NONE));
@@ -136,7 +179,8 @@ final class PlannedCluster {
                         directory,
                         new Members(Members.Phase.SETTLED, members, List.of()),
                         nodes,
-                        led);
+                        led,
+                        new TreeMap<>());
         directory
                 .replicaSets()
                 .forEach(
@@ -172,6 +216,10 @@ final class PlannedCluster {
                 Members members = state.members();
                 assertEquals(Optional.empty(), PlacementRules.whyNot(change, directory, members));
                 directory = PlacementRules.apply(change, directory, members);
+                if (change instanceof PlacementChange.MoveRing move) {
+                    finishAlteration(move.group());
+                    moves++;
+                }
                 if (!(change instanceof PlacementChange.BeginMove begin)) continue;
                 var end = new PlacementChange.EndMove(begin.group(), begin.after() + 1, true);
                 directory = PlacementRules.apply(end, directory, members);
@@ -182,7 +230,11 @@ final class PlannedCluster {
     }
 
     List<SortedSet<NodeId>> holders() {
-        return directory.replicaSets().values().stream().map(ReplicaSet::nodes).toList();
+        return Stream.concat(
+                        directory.replicaSets().values().stream().map(ReplicaSet::nodes),
+                        directory.rings().values().stream()
+                                .map(ring -> new TreeSet<>(ring.holders())))
+                .toList();
     }
 
     /** Each group must have so many voters in a site, and so many learners outside it. */

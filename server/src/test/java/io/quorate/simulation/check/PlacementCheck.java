@@ -2,6 +2,7 @@ package io.quorate.simulation.check;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.PlacementChange;
@@ -16,7 +17,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -43,6 +43,7 @@ public record PlacementCheck(SimulatedGroups groups) {
                     hit(Situation.GROUP_BECAME_PLACED);
             case PlacementChange.Switchover it ->
                     switched(it, before.replicasOf(it.group()).orElseThrow());
+            case PlacementChange.MoveRing it -> moved(it, before.rings().get(it.group()));
             default -> {}
         }
     }
@@ -63,13 +64,35 @@ public record PlacementCheck(SimulatedGroups groups) {
             return;
         }
         if (begin.reason() == Reason.OPERATOR) return;
-        SortedSet<NodeId> before = set.nodes();
-        // A node that is being removed is lost to the group in any case.
-        before.retainAll(groups.directory().members().target().ids());
         var after = new TreeSet<>(set.nodes());
         begin.from().ifPresent(after::remove);
         after.add(begin.to().get());
-        String site = groups.siteOf(begin.to().get());
+        requireSpread(begin, set.nodes(), after, groups.siteOf(begin.to().get()));
+    }
+
+    private void moved(PlacementChange.MoveRing move, Ring ring) {
+        var added = new TreeSet<>(move.replicas());
+        added.removeAll(ring.replicas());
+        InvariantViolation.require(
+                move.version() == ring.version()
+                        && move.replicas().size() >= ring.at(Ring.Stage.FULL).size(),
+                "%s is late, or takes a copy from %s",
+                move,
+                ring);
+        // A move without a new replica calls another off.
+        if (added.isEmpty()) return;
+        requireSpread(
+                move,
+                new TreeSet<>(ring.replicas()),
+                new TreeSet<>(move.replicas()),
+                groups.siteOf(added.first()));
+        hit(Situation.RING_MOVED_BY_THE_PLANNER);
+    }
+
+    private void requireSpread(
+            PlacementChange change, Set<NodeId> before, Set<NodeId> after, String site) {
+        // A node that is being removed is lost to the group in any case.
+        before.retainAll(groups.directory().members().target().ids());
         for (Set<NodeId> nodes : List.of(before, after))
             nodes.removeIf(node -> !groups.siteOf(node).equals(site));
         PlacementPlan plan = groups.placement().orElseThrow();
@@ -79,8 +102,8 @@ public record PlacementCheck(SimulatedGroups groups) {
                     after.stream().map(domain).distinct().count()
                             >= before.stream().map(domain).distinct().count(),
                     "%s narrows the spread of %s",
-                    begin,
-                    set);
+                    change,
+                    before);
         }
     }
 

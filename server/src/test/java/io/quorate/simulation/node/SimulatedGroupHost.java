@@ -377,6 +377,6 @@ public final class SimulatedGroupHost {
                         steward.rings());
         rings.put(id, replica);
         residents.register(id, replica);
-        steward.rings().register(id, replica, replica.replica()::ring);
+        steward.rings().register(id, replica, replica.replica());
     }
 }

@@ -109,7 +109,13 @@ public final class SimulatedRing {
                 knownMembers.isEmpty()
                         ? world.invariants().memberships().committedMembers()
                         : knownMembers;
-        now.ifPresent(its -> checks.update(its.ring().orElseThrow(), its.hosts(members)));
+        now.flatMap(KeyspaceLocation::ring)
+                .ifPresent(ring -> checks.update(ring, directory.current().hostsOf(ring, members)));
+    }
+
+    /** Whether the planner moves the ring's replicas. */
+    public boolean isPlanned() {
+        return directory.current().usesPlacement();
     }
 
     public boolean hasEnded() {

@@ -326,6 +326,7 @@ public enum Situation {
     REPLICA_DRAINED(false),
     REPLICA_SPREAD(false),
     REPLICA_BALANCED(false),
+    RING_MOVED_BY_THE_PLANNER(false),
     COPIES_CHANGED(false),
     GROUP_BECAME_PLACED(false),
     GROUP_RETURNED_TO_A_NODE(false),

@@ -222,7 +222,8 @@ class ConsoleIT {
         browser.await("document.querySelectorAll('#groups .good').length === 2");
         browser.await(
                 textOf("placement")
-                        + ".match(/^orders3 of 3(replica)*leader(replica)*$/) !== null");
+                        + ".match(/^orders3 of 3(replica)*leader(replica)*"
+                        + "carts3 of 3(replica){3}$/) !== null");
         browser.await("document.querySelectorAll('#rings .good').length === 3");
         browser.await("document.querySelector('#rings .siblings').textContent === '1'");
         click(browser, "keyspaces", "carts");

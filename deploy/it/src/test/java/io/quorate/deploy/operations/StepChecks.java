@@ -74,7 +74,10 @@ final class StepChecks implements AutoCloseable {
         for (KeyspaceKind kind : KeyspaceKind.operated()) {
             if (kind.isRing()) {
                 Ring ring = cluster.ring(kind);
-                boolean isSettled = ring.joining().isEmpty() && ring.leaving().isEmpty();
+                boolean isSettled =
+                        ring.target().isEmpty()
+                                && ring.joining().isEmpty()
+                                && ring.leaving().isEmpty();
                 boolean isWhole =
                         ring.replicas().size() == ConsistencyModel.COPIES
                                 && ids.containsAll(ring.replicas());

@@ -23,7 +23,7 @@ public sealed interface ClusterUpdate {
         }
     }
 
-    /** The cluster's voters. */
+    /** The members that may hold a replica of the ring. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}
 
     /**
