@@ -13,9 +13,14 @@ import java.util.regex.Pattern;
  */
 public record FileDescriptorBudget(long limit) {
 
-    /** The descriptors kept for jars, the journal, peers, snapshots and briefly opened files. */
-    static final int RESERVED = 128;
+    private static final int RESERVED_MIN = 128;
 
+    /**
+     * Enough for the most members. Each takes four connections, two of them for forwarded calls.
+     */
+    private static final int RESERVED_MAX = 512;
+
+    private static final int RESERVED_DIVISOR = 16;
     private static final int STORE_FILES_MAX = 8_192;
     private static final int STORE_DIVISOR = 5;
     private static final int HTTP_CONNECTIONS_MAX = 256;
@@ -40,6 +45,11 @@ public record FileDescriptorBudget(long limit) {
         return new FileDescriptorBudget(Integer.MAX_VALUE);
     }
 
+    /** The descriptors kept for jars, the journal, peers, snapshots and briefly opened files. */
+    int reserved() {
+        return Math.clamp(limit / RESERVED_DIVISOR, RESERVED_MIN, RESERVED_MAX);
+    }
+
     /** The limit on HTTP connections: probes, scrapes and consoles. */
     public int httpConnections() {
         return share(limit / HTTP_DIVISOR, HTTP_CONNECTIONS_MAX);
@@ -53,7 +63,8 @@ public record FileDescriptorBudget(long limit) {
 
     /** The limit on client connections, given this number of stores. */
     public int clientConnections(int stores) {
-        return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
+        return share(
+                limit - reserved() - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
     /** The most stores (one per group) up to which this node creates new groups. */
@@ -73,7 +84,7 @@ public record FileDescriptorBudget(long limit) {
 
     /** The most file descriptors that stores may use. This leaves only a few for clients. */
     private long storeFilesMax() {
-        return limit - RESERVED - httpConnections() - 4 * SHARE_MIN;
+        return limit - reserved() - httpConnections() - 4 * SHARE_MIN;
     }
 
     private static int share(long wanted, int max) {

@@ -120,9 +120,7 @@ class ResourceBudgetsTest {
         for (int stores = 1; stores <= Math.min(STORES, of.storesOpenedMax()); stores++) {
             assertTrue(of.storeFiles(stores) >= (long) stores * RocksLimits.STORE_FILES_MIN);
             long others =
-                    (long) FileDescriptorBudget.RESERVED
-                            + of.httpConnections()
-                            + of.clientConnections(stores);
+                    (long) of.reserved() + of.httpConnections() + of.clientConnections(stores);
             assertEquals(all, of.storeFiles(stores) + others);
         }
     }
@@ -132,7 +130,7 @@ class ResourceBudgetsTest {
         assertEquals(List.of(16, 16, 16), shares(64));
         assertEquals(List.of(60, 16, 96), shares(300));
         assertEquals(List.of(204, 51, 641), shares(1_024));
-        assertEquals(List.of(8_192, 256, 515_712), shares(524_288));
+        assertEquals(List.of(8_192, 256, 515_328), shares(524_288));
     }
 
     private static List<Integer> shares(long all) {
