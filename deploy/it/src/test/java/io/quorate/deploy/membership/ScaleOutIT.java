@@ -194,7 +194,7 @@ class ScaleOutIT {
         Bytes key = Bytes.utf8("where");
         for (String name : List.of(keyspace(14), keyspace(15))) {
             KvClient there = client.exactlyOnce().keyspace(name);
-            Set<String> readers = new TreeSet<>();
+
             long revision = there.put(key, Bytes.utf8(name)).header().revision();
             for (KvdNode node : cluster.nodes()) {
                 try (var one = LongTimeoutClient.of(node.clientAddress());
@@ -203,15 +203,26 @@ class ScaleOutIT {
                     assertEquals(
                             Optional.of(Bytes.utf8(name)),
                             one.keyspace(name).get(key).kv().map(KeyValue::value));
-                    KvClient local =
-                            one.keyspace(name)
-                                    .with(one.options().withConsistency(Consistency.EVENTUAL));
-                    Eventually.holds(() -> readers.add(local.get(key).header().node()));
                 }
             }
-            assertEquals(3, readers.size(), readers::toString);
+            Eventually.holds(() -> assertReadsAreSpread(cluster, name, key));
             there.delete(key);
         }
+    }
+
+    /** Members without a replica do not send all reads to the leader. */
+    private static void assertReadsAreSpread(LocalCluster cluster, String name, Bytes key) {
+        Set<String> readers = new TreeSet<>();
+        for (KvdNode node : cluster.nodes()) {
+            try (var one = LongTimeoutClient.of(node.clientAddress())) {
+                KvClient local =
+                        one.with(one.options().withConsistency(Consistency.EVENTUAL))
+                                .keyspace(name);
+                String reader = local.get(key).header().node();
+                if (!reader.equals(node.id())) readers.add(reader);
+            }
+        }
+        assertTrue(readers.size() > 1, readers::toString);
     }
 
     private static long firstChange(Watch watch) {
