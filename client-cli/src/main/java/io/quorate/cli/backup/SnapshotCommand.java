@@ -95,7 +95,8 @@ public final class SnapshotCommand extends Subcommand {
             names = "--directory",
             description =
                     "With save: make FILE a directory, with a file for each group. Several groups"
-                            + " are saved at once. A restoring member needs no placed groups of others.")
+                            + " are saved at once. A restoring member needs no placed groups of"
+                            + " others.")
     private boolean isDirectory;
 
     @Override

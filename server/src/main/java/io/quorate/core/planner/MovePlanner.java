@@ -27,7 +27,8 @@ import java.util.function.ToIntFunction;
  * rule and harms no earlier one, so the planner comes to rest. No move lowers the number of a
  * group's zones or hosts, unless the group has too many replicas. Each site is planned by itself,
  * the primary one first. A ring's move takes one of its few seats, and weakens calls with quorums
- * of their own. So a ring moves only for a drain or a switchover.
+ * of their own. So a ring moves only for a drain or a switchover, and gains a replica that it
+ * lacks.
  */
 public final class MovePlanner {
 
@@ -119,19 +120,14 @@ public final class MovePlanner {
 
     /** The move that a ring needs. If it has one, this cancels it or names what it waits for. */
     private Optional<Need> planRing(GroupId group, Ring ring) {
+        if (mustCancel(ring)) {
+            var old = new TreeSet<>(ring.at(Ring.Stage.FULL));
+            changes.put(group, new PlacementChange.MoveRing(group, ring.version(), old));
+            return Optional.empty();
+        }
         if (ring.isChanging()) {
-            if (mustCancel(ring))
-                changes.put(
-                        group,
-                        new PlacementChange.MoveRing(
-                                group, ring.version(), new TreeSet<>(ring.at(Ring.Stage.FULL))));
-            else
-                whyStuck(ring.holders())
-                        .ifPresent(
-                                why ->
-                                        block(
-                                                new Need(group, Reason.REPAIR, Optional.empty()),
-                                                why));
+            var repair = new Need(group, Reason.REPAIR, Optional.empty());
+            whyStuck(ring.holders()).ifPresent(why -> block(repair, why));
             return Optional.empty();
         }
         // A restored ring, or one with a removed member, first follows the voters by itself.

@@ -126,14 +126,12 @@ public final class NodeLoads {
 
     /** Why a node cannot take a replica of a placed group of this size; empty if it can. */
     public Optional<String> whyNot(NodeId node, long bytes) {
-        Load load = of(node);
-        return whyNoRing(node, bytes)
-                .or(
-                        () ->
-                                commonStores + load.replicas + load.leaving
-                                                >= cluster.nodes().get(node).capacity()
-                                        ? Optional.of(node + " can hold no more groups")
-                                        : Optional.empty());
+        Optional<String> why = whyNoRing(node, bytes);
+        if (why.isPresent()) return why;
+        int stores = commonStores + of(node).replicas + of(node).leaving;
+        return stores >= cluster.nodes().get(node).capacity()
+                ? Optional.of(node + " can hold no more groups")
+                : Optional.empty();
     }
 
     private Optional<String> whyNot(NodeId node, GroupId group) {
