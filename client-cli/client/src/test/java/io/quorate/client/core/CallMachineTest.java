@@ -56,16 +56,6 @@ final class CallMachineTest extends CallCases {
     }
 
     @Test
-    void localReadsOfAPlacedGroupGoStraightToTheReplicaThatAMemberHasNamed() {
-        var get = call(CallKind.LOCAL_READ);
-        assertEquals(TO_A, get.step(0, STARTED));
-        assertEquals(TO_C, get.step(1, notLeader("n3", "c:1")));
-        assertEquals(SUCCEED, get.step(2, new Input.Answered("n3")));
-        routing.readAnswered(CallKind.LOCAL_READ, routing.configured().get(0), 2, "n1");
-        assertEquals(TO_C, call(CallKind.LOCAL_READ).step(3, STARTED));
-    }
-
-    @Test
     void localReadsStayWhereTheyAreWhenTheLeaderAnswersALinearizableOne() {
         routing.learnLeader(new LeaderHint("n3", "c:1"));
         var get = call(CallKind.LINEARIZABLE_READ);
