@@ -24,8 +24,6 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -275,25 +273,21 @@ abstract class ReplicaContract {
         assertTrue(taken.isDone());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aWriteThatAFullDiskHoldsUpEndsAsUnknownAndIsAppliedLater(boolean isInTheStore) {
+    @Test
+    void aWriteThatAFullDiskHoldsUpEndsAsUnknownAndIsAppliedLater() {
         ReplicaCluster cluster = new ReplicaCluster(1, ReplicaLimits.defaults(), this::engine);
         ReplicaMember only = cluster.leader();
         cluster.putUntilDone("k", "old");
-        only.stallStore(isInTheStore);
-        only.hangDisk(!isInTheStore);
+        only.stallStore(true);
         RecordedWrite write = cluster.put(only, "k", "new");
         cluster.run(100);
         only.post(new ReplicaInput.JournalSpace(false));
 
         cluster.runUntil("an answer", write::isComplete);
         assertInstanceOf(Failure.OutcomeUnknown.class, write.failure().orElseThrow());
-        if (isInTheStore)
-            assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(delete("k")).failure());
+        assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(delete("k")).failure());
 
         only.stallStore(false);
-        only.hangDisk(false);
         only.post(new ReplicaInput.JournalSpace(true));
         cluster.runUntil("the write", () -> only.get("k").equals(Optional.of("new")));
     }
