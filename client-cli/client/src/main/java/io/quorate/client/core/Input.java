@@ -30,8 +30,6 @@ public sealed interface Input {
      * @param retryAfterNanos how long it asks the client to wait; 0 if waiting does not help
      * @param receipt if the operation took effect despite the error: a revision that includes it
      * @param clusterId the endpoint's cluster; 0 if it did not name one
-     * @param nearestReplica where to read, if the endpoint has no replica of a placed group; else
-     *     ""
      */
     record Refused(
             Outcome outcome,
@@ -40,8 +38,7 @@ public sealed interface Input {
             long retryAfterNanos,
             String message,
             Optional<Floors.Place> receipt,
-            long clusterId,
-            String nearestReplica)
+            long clusterId)
             implements Input {
 
         /** A refusal without a cluster id or a receipt (the revision of an applied write). */
@@ -51,7 +48,7 @@ public sealed interface Input {
                 LeaderHint hint,
                 long retryAfterNanos,
                 String message) {
-            this(outcome, reason, hint, retryAfterNanos, message, Optional.empty(), 0, "");
+            this(outcome, reason, hint, retryAfterNanos, message, Optional.empty(), 0);
         }
     }
 

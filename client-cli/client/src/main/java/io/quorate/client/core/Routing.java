@@ -353,6 +353,13 @@ public final class Routing {
         return leader != null && leader.address().equals(endpoint.address());
     }
 
+    /**
+     * Sends local reads to this address, which a member without a replica of the group has named.
+     */
+    public void learnNearestReplica(String address) {
+        nearestReplica = endpointOf(address);
+    }
+
     /** Adopts a leader hint. The client trusts it until that address fails. */
     Optional<Endpoint> learnLeader(LeaderHint hint) {
         Optional<Endpoint> named = endpointOf(hint.address());
@@ -368,7 +375,7 @@ public final class Routing {
     /**
      * Where to retry a request that a non-leader rejected. Normally that is the leader named in the
      * rejection. If the client cannot reach that leader, it retries at the rejecting member, which
-     * then forwards the request. A local read goes to the nearest replica, if the rejection names
+     * then forwards the request. A local read goes to the nearest replica, if a member has named
      * one. Empty if the named leader is unknown or was already tried.
      *
      * @param isHandedOn whether the member was asked to forward the rejected request
@@ -385,10 +392,8 @@ public final class Routing {
         // A member that was asked to forward the call, but refused, cannot reach the leader. Avoid
         // that member.
         if (isHandedOn) avoid(nowNanos, asked);
-        if (isLocal(kind) && !refused.nearestReplica().isEmpty()) {
-            nearestReplica =
-                    endpointOf(refused.nearestReplica()).filter(its -> isUsable(its, tried));
-            if (nearestReplica.isPresent()) return nearestReplica;
+        if (isLocal(kind) && nearestReplica.isPresent()) {
+            if (isUsable(nearestReplica.get(), tried)) return nearestReplica;
             nearestReplica = endpointOf(refused.hint().address());
         }
         if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Calls leave a member that cannot work, and later return to the nearest one. */
@@ -137,22 +136,20 @@ final class NearestMemberTest extends CallCases {
         assertEquals(send(0, "balancer:1"), call(balanced, CallKind.WRITE, 0));
     }
 
-    private static Input noReplica(String nearest) {
-        return new Input.Refused(
-                Outcome.NOT_DONE,
-                Reason.NOT_LEADER,
-                new LeaderHint("n3", "c:1"),
-                0,
-                "",
-                Optional.empty(),
-                0,
-                nearest);
+    /** Makes a call that a member without a replica redirects. Returns where it went next. */
+    private List<Effect> redirected(CallKind kind, Input end) {
+        var call = new CallMachine(routing, kind, DEADLINE);
+        call.step(0, STARTED);
+        routing.learnNearestReplica("d:1");
+        List<Effect> next = call.step(0, notLeader("n3", "c:1"));
+        call.step(0, end);
+        return next;
     }
 
     @Test
     void localReadsOfAPlacedGroupGoToItsNearestReplicaAndWritesToItsLeader() {
-        assertEquals(TO_A, call(routing, CallKind.LOCAL_READ, 0, noReplica("d:1"), by("n4")));
-        write(0, noReplica("d:1"), by("n3"));
+        assertEquals(send(3, "d:1"), redirected(CallKind.LOCAL_READ, by("n4")));
+        assertEquals(TO_C, redirected(CallKind.WRITE, by("n3")));
 
         assertEquals(send(3, "d:1"), call(routing, CallKind.LOCAL_READ, 0, by("n4")));
         assertEquals(TO_C, write(0, by("n3")));
@@ -161,11 +158,9 @@ final class NearestMemberTest extends CallCases {
 
     @Test
     void aNearestReplicaThatIsOutOfReachGivesWayToTheLeader() {
-        call(routing, CallKind.LOCAL_READ, 0, noReplica("d:1"), REFUSED_CONNECTION, by("n2"));
+        redirected(CallKind.LOCAL_READ, REFUSED_CONNECTION);
 
-        var read = new CallMachine(routing, CallKind.LOCAL_READ, DEADLINE);
-        assertEquals(TO_B, read.step(0, STARTED));
-        assertEquals(TO_C, read.step(0, noReplica("d:1")));
+        assertEquals(TO_C, redirected(CallKind.LOCAL_READ, by("n3")));
         assertEquals(TO_C, call(routing, CallKind.LOCAL_READ, 0));
     }
 }

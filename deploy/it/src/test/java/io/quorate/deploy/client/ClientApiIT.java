@@ -64,7 +64,8 @@ class ClientApiIT {
             PipelineInput$NotSignedIn
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
             Routing.epoch Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent
-            Routing.isTroubled Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced
+            Routing.isTroubled Routing.learnMembers Routing.learnNearestReplica
+            Routing.markAsRing Routing.mayBeBalanced
             Routing.met Routing.met Routing.missesMember Routing.new Routing.useTokens
             Tenure.againNanos
             WatchInput$NotSignedIn WatchInput$Refused.clusterId WatchInput$Refused.new

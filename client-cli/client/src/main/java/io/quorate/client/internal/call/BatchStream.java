@@ -373,6 +373,7 @@ public final class BatchStream implements TimerWheel.Task, GroupHandle.LeaderWai
 
         private PipelineInput<BatchedCall<?>> ending(Status status, Metadata trailers) {
             if (status.isOk()) return new PipelineInput.Broken<>("the stream ended");
+            ErrorDecoder.detail(status, trailers).ifPresent(group::learnNearestReplica);
             var tls = core.settings.tls();
             Input why = ErrorDecoder.read(status, trailers, Sent.MAYBE, tls, routeCheck::learns);
             if (why instanceof Input.Refused no) return new PipelineInput.Ended<>(noted(no));

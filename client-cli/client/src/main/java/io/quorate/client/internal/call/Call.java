@@ -264,6 +264,7 @@ public abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener
 
     /** A member has refused the attempt with one of Quorate's own errors. */
     protected void refused(ErrorDetail detail, String message) {
+        group.learnNearestReplica(detail);
         Input.Refused why = ErrorDecoder.refused(detail, message, this::follows);
         if (needsCredential) core.authenticator.refused(bearer, why.reason());
         step(System.nanoTime(), why);

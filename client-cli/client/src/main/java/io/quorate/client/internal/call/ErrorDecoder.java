@@ -131,8 +131,7 @@ public final class ErrorDecoder {
                 Math.max(0, retryAfterNanos),
                 message,
                 receipt(detail),
-                detail.getLeader().getClusterId(),
-                Address.isValid(detail.getNearestReplica()) ? detail.getNearestReplica() : "");
+                detail.getLeader().getClusterId());
     }
 
     private static Optional<Floors.Place> receipt(ErrorDetail detail) {

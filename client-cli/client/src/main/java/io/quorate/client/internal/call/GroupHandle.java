@@ -3,6 +3,8 @@ package io.quorate.client.internal.call;
 import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Routing;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.wire.Address;
 import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.EpochHeader;
 import io.quorate.wire.GroupHeader;
@@ -171,5 +173,11 @@ public final class GroupHandle {
 
     void close() {
         pipes.values().forEach(ofKind -> ofKind.forEach(BatchStream::close));
+    }
+
+    /** Notes where to read, if a refusal comes from a member without a replica of this group. */
+    void learnNearestReplica(ErrorDetail refusal) {
+        if (Address.isValid(refusal.getNearestReplica()))
+            routing.learnNearestReplica(refusal.getNearestReplica());
     }
 }
