@@ -18,6 +18,7 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.PartitionableCluster;
+import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TwoSites;
 import io.quorate.fake.TcpProxy;
 
@@ -90,9 +91,10 @@ class TornPromotionIT {
     }
 
     private static void assertRefused(String endpoint, String command) {
-        Eventually.refused(
-                "across default, orders: it needs --allow-torn",
-                () -> InProcessKvctl.kvctl(endpoint, command.split(" ", -1)));
+        ProgramResult refused = InProcessKvctl.kvctl(endpoint, command.split(" ", -1)).expect(1);
+        assertTrue(
+                refused.err().contains("across default, orders: it needs --allow-torn"),
+                refused::toString);
     }
 
     private static void assertTorn(String endpoint) {
