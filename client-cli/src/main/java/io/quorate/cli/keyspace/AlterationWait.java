@@ -33,26 +33,17 @@ record AlterationWait(Subcommand command, KvClient client) {
                 command.streams().error(note);
             awaited = now;
         }
-        List<String> wanted =
-                begun.keyspace()
-                        .ring()
-                        .flatMap(Ring::target)
-                        .map(Ring.Target::replicas)
-                        .orElse(List.of());
-        boolean isUndone =
-                !isUnderWay(latest.keyspace())
-                        && latest.keyspace()
-                                .ring()
-                                .filter(ring -> !ring.replicas().containsAll(wanted))
-                                .isPresent();
-        if (isUndone && !command.wantsJson())
-            command.streams()
-                    .error(
-                            latest.keyspace().name()
-                                    + " was changed again meanwhile, and is not on "
-                                    + QuorumFormatter.all(wanted)
-                                    + ".");
+        if (!isUnderWay(latest.keyspace()) && !command.wantsJson())
+            warnIfElsewhere(begun.keyspace(), latest.keyspace());
         return latest;
+    }
+
+    private void warnIfElsewhere(Keyspace begun, Keyspace ended) {
+        List<String> wanted =
+                begun.ring().flatMap(Ring::target).map(Ring.Target::replicas).orElse(List.of());
+        if (ended.ring().map(Ring::replicas).orElse(wanted).containsAll(wanted)) return;
+        String where = ended.name() + " is not on " + QuorumFormatter.all(wanted);
+        command.streams().error(where + ": another change has replaced this one.");
     }
 
     /** Refetches the keyspace. Keeps the known state if a lagging member returns an older one. */

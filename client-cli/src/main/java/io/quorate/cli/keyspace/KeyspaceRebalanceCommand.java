@@ -62,7 +62,6 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                     && ring.leaving().isEmpty()
                     && zones.keySet().containsAll(ring.replicas())) continue;
             String why = "the replicas of " + keyspace.name() + " are still changing";
-
             return refuseUnchanged("CHANGE_IN_PROGRESS", why);
         }
         List<Move> plan = RebalancePlan.of(rings, zones);

@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 
 /** What the nodes will hold when all moves have finished, and so which can take another replica. */
@@ -31,7 +30,6 @@ public final class NodeLoads {
 
     private static final class Load {
         int replicas;
-
         int leaving;
         int rings;
         int moves;
@@ -41,7 +39,7 @@ public final class NodeLoads {
     }
 
     private final ClusterState cluster;
-    private final Set<GroupId> rings;
+    private final SortedMap<GroupId, Ring> rings;
     private final Map<NodeId, Load> loads = new LinkedHashMap<>();
 
     /** The stores that every node holds: group 1, the rings, and the groups on all members. */
@@ -50,7 +48,7 @@ public final class NodeLoads {
     public NodeLoads(ClusterState cluster) {
         this.cluster = cluster;
         SortedMap<GroupId, ReplicaSet> sets = cluster.directory().replicaSets();
-        rings = cluster.directory().rings().keySet();
+        rings = cluster.directory().rings();
         commonStores = 1 + cluster.directory().locations().size() - sets.size();
         sets.forEach(
                 (group, set) -> {
@@ -63,7 +61,7 @@ public final class NodeLoads {
                                                     move.old().map(NodeId::node),
                                                     move.added().map(NodeId::node)));
                 });
-        cluster.directory().rings().forEach(this::addRing);
+        rings.forEach(this::addRing);
         for (NodeState node : cluster.nodes().values())
             of(node.id()).whyNoTarget = whyNoTarget(node);
     }
@@ -94,7 +92,7 @@ public final class NodeLoads {
     /** Counts a move. */
     void add(GroupId group, Optional<NodeId> from, Optional<NodeId> to) {
         to.ifPresent(node -> addTransfer(group, node));
-        if (rings.contains(group)) {
+        if (rings.containsKey(group)) {
             to.ifPresent(node -> of(node).rings++);
             return;
         }
@@ -135,7 +133,7 @@ public final class NodeLoads {
     }
 
     private Optional<String> whyNot(NodeId node, GroupId group) {
-        return rings.contains(group)
+        return rings.containsKey(group)
                 ? whyNoRing(node, cluster.bytes(group))
                 : whyNot(node, cluster.bytes(group));
     }
@@ -171,7 +169,7 @@ public final class NodeLoads {
         targets.sort(
                 Comparator.<NodeId, Spread>comparing(spreads::get)
                         .reversed()
-                        .thenComparingInt(node -> rings.contains(group) ? of(node).rings : 0)
+                        .thenComparingInt(node -> rings.containsKey(group) ? of(node).rings : 0)
                         .thenComparingInt(this::replicas));
         return targets;
     }

@@ -400,7 +400,6 @@ public final class Routing {
         Optional<Endpoint> leader =
                 endpointOf(refused.hint().address()).filter(named -> isUntried(named, tried));
         if (leader.isPresent()) learnLeader(refused.hint());
-
         return leader;
     }
 
