@@ -216,7 +216,8 @@ final class TxnExchange {
                     Optional<KeyValueMachine> state = replicas.state(pair.local);
                     if (state.isPresent() && link.isAwaited)
                         request(nowNanos, isTick, pair, link, state.get());
-                    else link.unansweredSinceNanos = OptionalLong.empty();
+                    // A participant waits only at ticks. A run between two says nothing about it.
+                    else if (isTick) link.unansweredSinceNanos = OptionalLong.empty();
                     if (state.isPresent())
                         link.subscribers.forEach(
                                 (node, its) -> respond(pair, node, its, state.get()));

@@ -75,12 +75,11 @@ final class TxnDriverTest {
     }
 
     private TxnDriver driverLeading(List<TxnGroups.Group> led) {
-        var made =
-                new TxnDriver(
-                        () -> now,
-                        this::post,
-                        group -> ended.contains(group),
-                        new NoPlacedGroups());
+        return driverLeading(led, new NoPlacedGroups());
+    }
+
+    private TxnDriver driverLeading(List<TxnGroups.Group> led, TxnPeers peers) {
+        var made = new TxnDriver(() -> now, this::post, group -> ended.contains(group), peers);
         for (TxnGroups.Group group : groups.all()) {
             var role = led.contains(group) ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
             made.register(
@@ -238,6 +237,48 @@ final class TxnDriverTest {
         driver.unregister(b.id);
         ended.add(b.id);
         assertEndsWith(Optional.empty());
+    }
+
+    @Test
+    void aParticipantAsksAnotherReplicaIfOneRespondsWithoutALeader() {
+        var cutOff = new NodeId("n1");
+        var other = new NodeId("n2");
+        var asked = new ArrayDeque<NodeId>();
+        driver =
+                driverLeading(
+                        List.of(c),
+                        new TxnPeers() {
+                            @Override
+                            public boolean isPlaced(GroupId group) {
+                                return true;
+                            }
+
+                            @Override
+                            public List<NodeId> nodes(GroupId group) {
+                                return List.of(cutOff, other);
+                            }
+
+                            @Override
+                            public void send(GroupId group, NodeId to, TxnUpdate update) {
+                                asked.add(to);
+                            }
+                        });
+        driver.unregister(b.id);
+        c.apply(
+                new Command.Prepare(
+                        new TxnId(b.id, 1), Caller.ANONYMOUS, c.writes("1"), List.of()));
+        var stale =
+                new TxnUpdate(
+                        b.id,
+                        Optional.empty(),
+                        new TxnState.Local(b.state, c.id).view(),
+                        Optional.empty(),
+                        new TreeMap<>());
+        for (int i = 0; i < 1_000 && !asked.contains(other); i++) {
+            if (asked.poll() != null) driver.receive(c.id, cutOff, stale);
+            run(1);
+        }
+        assertTrue(asked.contains(other));
     }
 
     @Test
