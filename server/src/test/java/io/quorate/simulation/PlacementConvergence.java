@@ -148,16 +148,8 @@ final class PlacementConvergence {
      * obstacle. If the primary site has all its copies, they vote.
      */
     private void requireCopies(GroupId group, ReplicaSet set) {
-        Map<String, List<NodeId>> sites =
-                members.ids().stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        groups::siteOf, TreeMap::new, Collectors.toList()));
-        String primary =
-                Collections.max(
-                        sites.keySet(),
-                        Comparator.comparingInt(
-                                site -> among(members.voters(), sites.get(site)).size()));
+        Map<String, List<NodeId>> sites = sites();
+        String primary = primarySite();
         sites.forEach(
                 (site, nodes) -> {
                     SortedSet<NodeId> held = set.nodes();
@@ -207,7 +199,7 @@ final class PlacementConvergence {
 
     /** A ring that is on a draining node or in a standby site must have a stated obstacle. */
     private void requirePlaced(GroupId id, Ring ring) {
-        String primary = groups.siteOf(members.voters().first());
+        String primary = primarySite();
         boolean isPlaced =
                 ring.replicas().stream()
                         .allMatch(
@@ -224,6 +216,19 @@ final class PlacementConvergence {
                 id,
                 ring,
                 status());
+    }
+
+    private Map<String, List<NodeId>> sites() {
+        return members.ids().stream()
+                .collect(Collectors.groupingBy(groups::siteOf, TreeMap::new, Collectors.toList()));
+    }
+
+    /** An operator may give votes to members of both sites. The one with the most is primary. */
+    private String primarySite() {
+        Map<String, List<NodeId>> sites = sites();
+        return Collections.max(
+                sites.keySet(),
+                Comparator.comparingInt(site -> among(members.voters(), sites.get(site)).size()));
     }
 
     private Optional<PlacementStatus> status() {
