@@ -120,6 +120,7 @@ public final class ErrorMessages {
             case STATES_DIVIDED -> refused("the members' data differs, and no majority agrees");
             case KEYSPACE_EXISTS -> refused("the keyspace exists already");
             case KEYSPACE_FULL -> refused("the keyspace is full");
+            case KEYSPACE_LOADING -> refused("the keyspace is loading");
             case WRONG_CLUSTER -> unavailable("that address belongs to another cluster");
             case TOO_FEW_REPLICAS -> unavailable("too few replicas answered");
             case SIBLINGS_FULL -> refused("the key has as many values as it may");
@@ -220,6 +221,7 @@ public final class ErrorMessages {
             case LEASE_EXISTS -> "Choose another --id, or leave it out";
             case FENCE_STALE -> "Take the lock again";
             case KEYSPACE_EXISTS -> "See 'kvctl keyspace list'";
+            case KEYSPACE_LOADING -> "Finish its restore or import, or delete the keyspace";
             case KEYSPACE_FULL -> "Delete keys, or raise the limits with 'kvctl keyspace alter'";
             case CLIENT_UNKNOWN, SEQUENCE_SKIPPED, ANSWER_NOT_KEPT ->
                     "Read the key before you try again";

@@ -73,7 +73,8 @@ public final class AccountCodec {
                 from.varint(),
                 from.text(),
                 from.map(from::text, () -> copy(from)),
-                new TreeSet<>(from.list(from::text)));
+                new TreeSet<>(from.list(from::text)),
+                User.NO_HOME);
     }
 
     private static void write(RowWriter to, List<Grant> grants) {

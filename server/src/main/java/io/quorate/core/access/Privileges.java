@@ -60,6 +60,11 @@ public final class Privileges {
         return hasGrant(grant -> grant.right().includes(right));
     }
 
+    /** Whether this keyspace is the user's home. */
+    public boolean owns(int keyspace) {
+        return user.hasHome() && user.home() == keyspace;
+    }
+
     public boolean hasAnyRight() {
         return hasGrant(_ -> true);
     }

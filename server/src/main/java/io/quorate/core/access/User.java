@@ -15,6 +15,8 @@ import java.util.function.Consumer;
  *     streams
  * @param passwordHash includes the name of its algorithm; empty if there is no password
  * @param apiKeys the SHA-256 of each key's secret, by the key's name
+ * @param home the number of the keyspace that the user owns, and that its calls mean if they name
+ *     none; {@link #NO_HOME} if there is none
  */
 public record User(
         long number,
@@ -22,13 +24,16 @@ public record User(
         long generation,
         String passwordHash,
         SortedMap<String, Bytes> apiKeys,
-        SortedSet<String> roles) {
+        SortedSet<String> roles,
+        int home) {
+
+    public static final int NO_HOME = 0;
 
     public static final String ROOT = "root";
     public static final String ANONYMOUS = "anonymous";
 
     static User named(long number, String name) {
-        return new User(number, name, 0, "", new TreeMap<>(), new TreeSet<>());
+        return new User(number, name, 0, "", new TreeMap<>(), new TreeSet<>(), NO_HOME);
     }
 
     /** This user as a caller that has just authenticated. */
@@ -37,23 +42,31 @@ public record User(
     }
 
     User signedOut() {
-        return new User(number, name, generation + 1, passwordHash, apiKeys, roles);
+        return new User(number, name, generation + 1, passwordHash, apiKeys, roles, home);
     }
 
     User withPassword(String hash) {
-        return new User(number, name, generation, hash, apiKeys, roles);
+        return new User(number, name, generation, hash, apiKeys, roles, home);
     }
 
     User withKeys(Consumer<SortedMap<String, Bytes>> change) {
         var changed = new TreeMap<>(apiKeys);
         change.accept(changed);
-        return new User(number, name, generation, passwordHash, changed, roles);
+        return new User(number, name, generation, passwordHash, changed, roles, home);
     }
 
     User withRoles(Consumer<SortedSet<String>> change) {
         var changed = new TreeSet<>(roles);
         change.accept(changed);
-        return new User(number, name, generation, passwordHash, apiKeys, changed);
+        return new User(number, name, generation, passwordHash, apiKeys, changed, home);
+    }
+
+    User withHome(int keyspace) {
+        return new User(number, name, generation, passwordHash, apiKeys, roles, keyspace);
+    }
+
+    public boolean hasHome() {
+        return home != NO_HOME;
     }
 
     User withoutSecrets() {

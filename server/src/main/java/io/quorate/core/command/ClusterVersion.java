@@ -75,6 +75,9 @@ public final class ClusterVersion {
     /** The version that added groups on some of the members. */
     public static final int WITH_PLACEMENT = 9;
 
+    /** The version that added users' home keyspaces, and the loading of a keyspace. */
+    public static final int WITH_TENANTS = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

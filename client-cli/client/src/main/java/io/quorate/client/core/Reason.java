@@ -124,7 +124,9 @@ public enum Reason {
      */
     TXN_ABORTED(RetryAction.NONE),
     /** The sum of a counter does not fit into 64 bits. */
-    OVERFLOW(RetryAction.NONE);
+    OVERFLOW(RetryAction.NONE),
+    /** The keyspace is being restored or imported, and serves nothing until that is finished. */
+    KEYSPACE_LOADING(RetryAction.NONE);
 
     private final RetryAction remedy;
 

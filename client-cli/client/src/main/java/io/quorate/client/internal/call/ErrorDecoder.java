@@ -186,6 +186,7 @@ public final class ErrorDecoder {
             case STATES_DIVIDED -> Reason.STATES_DIVIDED;
             case KEYSPACE_EXISTS -> Reason.KEYSPACE_EXISTS;
             case KEYSPACE_FULL -> Reason.KEYSPACE_FULL;
+            case KEYSPACE_LOADING -> Reason.KEYSPACE_LOADING;
             case TOO_FEW_REPLICAS -> Reason.TOO_FEW_REPLICAS;
             case SIBLINGS_FULL -> Reason.SIBLINGS_FULL;
             case OVERFLOW -> Reason.OVERFLOW;
