@@ -8,6 +8,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.PlacementChange.BeginMove;
 import io.quorate.core.placement.PlacementChange.CancelMove;
+import io.quorate.core.placement.PlacementChange.CancelSwitchover;
 import io.quorate.core.placement.PlacementChange.EndMove;
 import io.quorate.core.placement.PlacementChange.MoveRing;
 import io.quorate.core.placement.PlacementChange.SetCopies;
@@ -21,6 +22,7 @@ import io.quorate.core.placement.ReplicaSet;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -46,6 +48,8 @@ public final class PlacementRules {
             case EndMove(GroupId group, _, boolean isFinished) ->
                     update(directory, group, isFinished ? ReplicaSet::finish : ReplicaSet::undo);
             case Switchover(GroupId group, _, var voters) ->
+                    update(directory, group, set -> set.withVoters(voters));
+            case CancelSwitchover(GroupId group, _, var voters) ->
                     update(directory, group, set -> set.withVoters(voters));
             case MoveRing(GroupId group, _, var replicas) -> {
                 KeyspaceLocation location = directory.find(group).orElseThrow();
@@ -137,7 +141,19 @@ public final class PlacementRules {
                             directory,
                             group,
                             set -> whyNotOpen(set, move).or(() -> whyNoEnd(set, isFinished)));
-            case Switchover it -> ofPlaced(directory, it.group(), set -> whyNot(it, set));
+            case Switchover(GroupId group, long after, var voters) ->
+                    ofPlaced(
+                            directory,
+                            group,
+                            set ->
+                                    whyNoVotes(set, after, voters)
+                                            .or(
+                                                    () ->
+                                                            when(
+                                                                    set.move().isPresent(),
+                                                                    "the group has an open move")));
+            case CancelSwitchover(GroupId group, long after, var voters) ->
+                    ofPlaced(directory, group, set -> whyNoVotes(set, after, voters));
             case MoveRing move -> whyNot(move, directory, cluster);
             case SetCopies set -> whyNot(set, directory, cluster);
             case SetDraining(NodeId node, boolean isDraining) ->
@@ -193,12 +209,9 @@ public final class PlacementRules {
         return when(begin.to().isEmpty() && !hasSurplus, group + " has no replica to spare");
     }
 
-    private static Optional<String> whyNot(Switchover switchover, ReplicaSet set) {
+    private static Optional<String> whyNoVotes(ReplicaSet set, long after, Set<NodeId> voters) {
         return when(
-                set.move().isPresent()
-                        || set.moves() != switchover.after()
-                        || switchover.voters().isEmpty()
-                        || !set.replicas().containsAll(switchover.voters()),
+                set.moves() != after || voters.isEmpty() || !set.replicas().containsAll(voters),
                 "the group's replicas have changed");
     }
 

@@ -41,6 +41,16 @@ public sealed interface PlacementChange {
             implements PlacementChange {}
 
     /**
+     * Calls off a switchover that waits for a lost replica. The open move, if any, goes on under
+     * the next number.
+     *
+     * @param after as in {@link BeginMove}
+     * @param voters the replicas that still vote in the group
+     */
+    record CancelSwitchover(GroupId group, long after, SortedSet<NodeId> voters)
+            implements PlacementChange {}
+
+    /**
      * Sets how many replicas a group should have.
      *
      * @param members matters only if the group is on all members. They become its replicas
@@ -73,7 +83,8 @@ public sealed interface PlacementChange {
         SET_PAUSED,
         SET_VOTERS,
         SWITCHOVER,
-        MOVE_RING
+        MOVE_RING,
+        CANCEL_SWITCHOVER
     }
 
     default void write(RowWriter to) {
@@ -91,6 +102,11 @@ public sealed interface PlacementChange {
                             .flag(it.isFinished);
             case Switchover it ->
                     to.choice(Kind.SWITCHOVER)
+                            .varint(it.group.value())
+                            .varint(it.after)
+                            .list(it.voters, to::node);
+            case CancelSwitchover it ->
+                    to.choice(Kind.CANCEL_SWITCHOVER)
                             .varint(it.group.value())
                             .varint(it.after)
                             .list(it.voters, to::node);
@@ -123,6 +139,11 @@ public sealed interface PlacementChange {
             case END_MOVE -> new EndMove(new GroupId(from.intVarint()), from.varint(), from.flag());
             case SWITCHOVER ->
                     new Switchover(
+                            new GroupId(from.intVarint()),
+                            from.varint(),
+                            new TreeSet<>(from.list(from::node)));
+            case CANCEL_SWITCHOVER ->
+                    new CancelSwitchover(
                             new GroupId(from.intVarint()),
                             from.varint(),
                             new TreeSet<>(from.list(from::node)));

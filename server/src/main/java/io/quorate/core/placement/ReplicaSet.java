@@ -128,8 +128,7 @@ public record ReplicaSet(
     public ReplicaSet withVoters(Set<NodeId> voters) {
         var others = new TreeSet<>(replicas);
         others.removeAll(voters);
-        return new ReplicaSet(
-                copies, replicas, others, switchovers + 1, moves + 1, Optional.empty());
+        return new ReplicaSet(copies, replicas, others, switchovers + 1, moves + 1, move);
     }
 
     /**

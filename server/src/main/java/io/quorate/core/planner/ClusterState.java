@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 
 /**
  * The picture of the cluster from which a plan is made.
@@ -26,8 +27,13 @@ public record ClusterState(
         SortedMap<GroupId, Group> groups,
         SortedMap<GroupId, Long> ringBytes) {
 
-    /** A placed group, as its leader's node has reported it. {@code bytes} is its store's size. */
-    public record Group(NodeId leader, long bytes) {}
+    /**
+     * A placed group, as its leader's node has reported it.
+     *
+     * @param bytes its store's size
+     * @param voters the nodes that vote in it. They lag behind its replica set
+     */
+    public record Group(NodeId leader, long bytes, SortedSet<NodeId> voters) {}
 
     /** A node that is no member is dead. */
     NodeState.Health health(NodeId node) {

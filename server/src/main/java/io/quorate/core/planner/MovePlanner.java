@@ -100,7 +100,11 @@ public final class MovePlanner {
             Optional<SortedSet<NodeId>> voters =
                     site.isPrimary() ? site.nextVoters(set) : Optional.empty();
             Optional<Need> need = needOf(group, nodes);
-            if (set.move().isPresent()) {
+            SortedSet<NodeId> voting = voting(group);
+            if (!voting.isEmpty() && waitsForLostVoter(set, voting)) {
+                changes.put(
+                        group, new PlacementChange.CancelSwitchover(group, set.moves(), voting));
+            } else if (set.move().isPresent()) {
                 if (mustCancel(set.move().get(), nodes))
                     changes.put(group, new PlacementChange.CancelMove(group, set.moves()));
             } else if (voters.isPresent()) {
@@ -116,6 +120,34 @@ public final class MovePlanner {
         rings.forEach((group, ring) -> planRing(group, ring).ifPresent(needs::add));
         needs.sort(Comparator.comparing(Need::reason));
         needs.forEach(this::meet);
+    }
+
+    /** The replicas that vote in a group, by its leader's report; none if it has no leader. */
+    private SortedSet<NodeId> voting(GroupId group) {
+        ClusterState.Group reported = cluster.groups().get(group);
+        var voting = new TreeSet<>(sets.get(group).replicas());
+        voting.removeIf(replica -> reported == null || !reported.voters().contains(replica.node()));
+        return voting;
+    }
+
+    /**
+     * Whether a lost replica in this site is yet to get its vote. The group waits for it to catch
+     * up, and so can end no move, nor the cancel of one.
+     */
+    private boolean waitsForLostVoter(ReplicaSet set, SortedSet<NodeId> voting) {
+        SortedSet<NodeId> awaited = set.voters();
+        awaited.removeAll(voting);
+        set.move()
+                .filter(move -> !move.isCancelled())
+                .flatMap(ReplicaMove::old)
+                .ifPresent(awaited::remove);
+        return awaited.stream()
+                .map(NodeId::node)
+                .anyMatch(node -> site.has(node) && isStalled(node));
+    }
+
+    private boolean isStalled(NodeId node) {
+        return cluster.health(node).compareTo(Health.STALLED) >= 0;
     }
 
     /** The move that a ring needs. If it has one, this cancels it or names what it waits for. */
@@ -157,7 +189,7 @@ public final class MovePlanner {
     }
 
     private boolean isLostAsTarget(NodeId target) {
-        return cluster.health(target).compareTo(Health.STALLED) >= 0
+        return isStalled(target)
                 || cluster.isDraining(target)
                 || cluster.nodes().get(target).disk().isFull();
     }
@@ -233,6 +265,13 @@ public final class MovePlanner {
         if (rings.containsKey(need.group)) return whyWait(rings.get(need.group));
         if (!cluster.groups().containsKey(need.group))
             return Optional.of("the group has no leader");
+        // If the switchover is called off, the group needs this vote again.
+        if (need.reason == Reason.COPIES
+                && need.from
+                        .flatMap(sets.get(need.group)::replicaOn)
+                        .filter(sets.get(need.group)::isLearner)
+                        .filter(voting(need.group)::contains)
+                        .isPresent()) return Optional.of("the group is switching over");
         boolean isOfMember = need.from.filter(cluster.nodes()::containsKey).isPresent();
         if (need.reason == Reason.REPAIR)
             return isOfMember && cluster.hasOutage()

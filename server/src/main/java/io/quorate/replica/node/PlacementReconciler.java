@@ -248,15 +248,16 @@ public final class PlacementReconciler {
         SortedMap<GroupId, ClusterState.Group> led = new TreeMap<>();
         for (KeyspaceLocation location : directory.locations()) {
             GroupId group = location.group();
-            Optional<NodeId> leader =
-                    location.placed()
-                            .flatMap(set -> reports.leader(group, set))
-                            .map(NodeReports.Leader::node);
-            leader.ifPresent(
-                    node ->
-                            led.put(
-                                    group,
-                                    new ClusterState.Group(node, reports.storeBytes(node, group))));
+            location.placed()
+                    .flatMap(set -> reports.leader(group, set))
+                    .ifPresent(
+                            leader ->
+                                    led.put(
+                                            group,
+                                            new ClusterState.Group(
+                                                    leader.node(),
+                                                    reports.storeBytes(leader.node(), group),
+                                                    leader.report().voters())));
         }
         SortedMap<GroupId, Long> ringBytes = new TreeMap<>();
         directory

@@ -214,6 +214,26 @@ final class PlacementRulesTest {
     }
 
     @Test
+    void aMoveGoesOnWhenASwitchoverIsCalledOff() {
+        Members first = Members.withoutAddresses(List.of(N1, N2), List.of(N3));
+        apply(new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N3))));
+        Members group = afterStep(first);
+        var cancel = new PlacementChange.CancelSwitchover(GROUP, 2, first.voters());
+
+        apply(move(1, N1, N4), cancel);
+        for (int step = 0; step < 2; step++) group = afterStep(group).settled();
+
+        assertEquals(Progress.FINISHED, progress(group));
+        assertEquals(List.of(N2, N4.replica(1)), List.copyOf(group.voters()));
+        assertRefused("the group's replicas have changed", cancel);
+    }
+
+    private Members afterStep(Members group) {
+        return group.towards(
+                ((MembershipChange.Result.Valid) steps(group).getFirst().from(group)).target());
+    }
+
+    @Test
     void aPromotionEndsTheMoveAndSkipsReplicaNumbers() {
         apply(move(0, N1, N4));
         directory = PlacementRules.promoted(directory, voters(List.of(N1, N2), N3, N4), 3);

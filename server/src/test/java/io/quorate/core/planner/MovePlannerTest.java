@@ -209,6 +209,42 @@ final class MovePlannerTest {
         cluster.assertRoles("east", 3, 3);
     }
 
+    /** A group whose switchover from n01..n03 to n05..n07 is logged, and has not happened yet. */
+    private static PlannedCluster switching() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(1).grow(1, 1).in("west").grow(3, 1);
+        cluster.rest();
+        cluster.holdVotes();
+        cluster.switchTo(5, 6, 7);
+        cluster.rest();
+        cluster.assertRoles("west", 3, 3);
+        return cluster;
+    }
+
+    @Test
+    void aSwitchoverThatWaitsForALostReplicaIsCalledOffEvenDuringAMove() {
+        PlannedCluster cluster = switching();
+        cluster.apply(new PlacementChange.SetDraining(node(1), true));
+        cluster.plan().changes().forEach(cluster::apply);
+        cluster.set(6, Health.DOWN);
+        assertEquals(List.of(), cluster.plan().changes());
+
+        cluster.set(6, Health.STALLED);
+        cluster.rest();
+
+        cluster.assertRoles("east", 3, 3);
+        assertEquals(1, cluster.replicasOn(4), "the move is still open");
+    }
+
+    @Test
+    void aGroupGivesUpNoReplicaThatStillVotesInItsOldSite() {
+        PlannedCluster cluster = switching();
+        cluster.apply(new PlacementChange.SetCopies(SECOND, 1, new TreeSet<>()));
+
+        cluster.rest();
+
+        assertEquals(List.of("the group is switching over"), obstacles(cluster));
+    }
+
     @Test
     void aVoteOfGroupOneStaysInThePrimarySite() {
         var cluster = new PlannedCluster(3).grow(3, 1).in("west").grow(3, 1).create(1);

@@ -41,6 +41,10 @@ final class PlannedCluster {
     private static final int ROUNDS_MAX = 2_000;
 
     private final SortedMap<NodeId, NodeState> nodes = new TreeMap<>();
+
+    /** The voters of the groups that do not follow their replica sets. */
+    private final SortedMap<GroupId, SortedSet<NodeId>> votes = new TreeMap<>();
+
     private List<NodeId> voters;
     private String site = "east";
     private Directory directory = Directory.EMPTY;
@@ -54,6 +58,13 @@ final class PlannedCluster {
     /** Makes these nodes the voters of group 1. */
     void switchTo(int... numbers) {
         voters = IntStream.of(numbers).mapToObj(PlannedCluster::node).toList();
+    }
+
+    /** From now on, the groups report the voters that they have now. */
+    void holdVotes() {
+        directory
+                .replicaSets()
+                .forEach((group, set) -> votes.put(group, NodeId.nodesOf(set.voters())));
     }
 
     /** Puts the nodes that are added from now on into this site. */
@@ -193,7 +204,13 @@ final class PlannedCluster {
                                                         led.put(
                                                                 group,
                                                                 new ClusterState.Group(
-                                                                        leader, groupBytes))));
+                                                                        leader,
+                                                                        groupBytes,
+                                                                        votes.getOrDefault(
+                                                                                group,
+                                                                                NodeId.nodesOf(
+                                                                                        set
+                                                                                                .voters()))))));
         return state;
     }
 

@@ -43,6 +43,11 @@ public record PlacementCheck(SimulatedGroups groups) {
                     hit(Situation.GROUP_BECAME_PLACED);
             case PlacementChange.Switchover it ->
                     switched(it, before.replicasOf(it.group()).orElseThrow());
+            case PlacementChange.CancelSwitchover it ->
+                    InvariantViolation.require(
+                            it.after() == before.replicasOf(it.group()).orElseThrow().moves(),
+                            "%s is late",
+                            it);
             case PlacementChange.MoveRing it -> moved(it, before.rings().get(it.group()));
             default -> {}
         }
