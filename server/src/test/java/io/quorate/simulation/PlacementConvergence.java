@@ -197,7 +197,10 @@ final class PlacementConvergence {
                 status());
     }
 
-    /** A ring that is on a draining node or in a standby site must have a stated obstacle. */
+    /**
+     * A ring that lacks a copy, or has one on a draining node or in a standby site, must have a
+     * stated obstacle.
+     */
     private void requirePlaced(GroupId id, Ring ring) {
         String primary = primarySite();
         boolean isPlaced =
@@ -211,7 +214,9 @@ final class PlacementConvergence {
                                                         .draining()
                                                         .contains(node));
         InvariantViolation.require(
-                isPlaced || ring.isChanging() || hasObstacle(id),
+                (isPlaced && ring.replicas().size() >= ring.settings().copies())
+                        || ring.isChanging()
+                        || hasObstacle(id),
                 "%s rests with %s, and the status is %s",
                 id,
                 ring,

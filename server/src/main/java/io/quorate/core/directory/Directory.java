@@ -20,10 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -155,16 +155,19 @@ public record Directory(
     }
 
     /**
-     * The members that may hold a ring's replica. With placement, a learner can get a new one, and
-     * counts until it has handed its rows off.
+     * The members that may hold a ring's replica, or hints for one. A ring that lacks a replica
+     * takes one of them. With placement, the planner chooses that node, so such a ring gets only
+     * those that it names. Only a restored ring, which names none, takes voters.
      */
     public List<NodeId> hostsOf(Ring ring, Members cluster) {
-        Set<NodeId> members = cluster.target().ids();
-        SortedSet<NodeId> hosts = ring.hosts(cluster.voters(), members);
-        if (usesPlacement())
-            Stream.concat(ring.goal().replicas().stream(), ring.holders().stream())
-                    .filter(members::contains)
-                    .forEach(hosts::add);
+        SortedSet<NodeId> hosts = ring.hosts(cluster.voters(), cluster.target().ids());
+        if (!usesPlacement() || ring.holders().isEmpty()) return List.copyOf(hosts);
+        var named = new TreeSet<>(ring.holders());
+        named.addAll(ring.goal().replicas());
+        cluster.target().ids().stream().filter(named::contains).forEach(hosts::add);
+        int copies = Math.max(ring.settings().copies(), ring.goal().settings().copies());
+        if (ring.replicas().stream().filter(hosts::contains).count() < copies)
+            hosts.retainAll(named);
         return List.copyOf(hosts);
     }
 

@@ -71,7 +71,9 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         // Assume that new voters are up, because they become voters only once they have caught up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
         present.addAll(up);
-        Ring next = ring.after(new RingChange.Follow(), ring.hosts(voters, target.ids()), zones);
+        // The planner gives no replica to a node that is down.
+        Set<NodeId> takers = usesPlacement ? among(voters, present) : voters;
+        Ring next = ring.after(new RingChange.Follow(), ring.hosts(takers, target.ids()), zones);
         int after = servingInTheEnd(next, present);
         // A learner's replica can be lost while the voters go on, so its vacant seat counts too.
         int seats =

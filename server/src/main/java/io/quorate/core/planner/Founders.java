@@ -25,7 +25,7 @@ public record Founders(List<NodeId> voters, List<NodeId> learners, Optional<Stri
             var loads = new NodeLoads(site.cluster());
             loads.reserve(reserved);
             (site.isPrimary() ? voters : learners)
-                    .addAll(loads.placeNewGroup(group, site.copies(copies)));
+                    .addAll(loads.newcomers(group, List.of(), site.copies(copies)));
             if (site.isPrimary() && voters.size() < copies)
                 why =
                         Optional.of(

@@ -152,6 +152,15 @@ public final class MovePlanner {
 
     /** The move that a ring needs. If it has one, this cancels it or names what it waits for. */
     private Optional<Need> planRing(GroupId group, Ring ring) {
+        // A restored ring first takes voters by itself.
+        if (ring.holders().isEmpty()) return Optional.empty();
+        var left = new TreeSet<>(ring.replicas());
+        left.addAll(ring.goal().replicas());
+        left.retainAll(cluster.directory().hostsOf(ring, cluster.members()));
+        if (left.size() < ring.goal().settings().copies()) {
+            fill(group, ring, left);
+            return Optional.empty();
+        }
         if (mustCancel(ring)) {
             var old = new TreeSet<>(ring.at(Ring.Stage.FULL));
             changes.put(group, new PlacementChange.MoveRing(group, ring.version(), old));
@@ -162,14 +171,27 @@ public final class MovePlanner {
             whyStuck(ring.holders()).ifPresent(why -> block(repair, why));
             return Optional.empty();
         }
-        // A restored ring, or one with a removed member, first follows the voters by itself.
-        if (!ring.matchesVoters(cluster.directory().hostsOf(ring, cluster.members())))
-            return Optional.empty();
         return ring.replicas().stream()
                 .filter(node -> !site.has(node))
                 .findFirst()
                 .map(node -> new Need(group, Reason.STANDBY, Optional.of(node)))
                 .or(() -> needOf(group, ring.replicas()));
+    }
+
+    /** Gives a ring the replicas that it lacks. That takes none away, so it waits for nothing. */
+    private void fill(GroupId group, Ring ring, SortedSet<NodeId> left) {
+        var need = new Need(group, Reason.COPIES, Optional.empty());
+        List<NodeId> added = loads.newcomers(group, left, ring.goal().settings().copies());
+        if (ring.seats().size() >= Dot.SEATS_MAX) {
+            block(need, whyWait(ring).orElseThrow());
+        } else if (added.isEmpty()) {
+            block(need, "no member can take the replica: " + loads.whyNone(left, group));
+        } else {
+            var replicas = new TreeSet<>(left);
+            replicas.addAll(added);
+            changes.put(group, new PlacementChange.MoveRing(group, ring.version(), replicas));
+            added.forEach(node -> loads.add(group, Optional.empty(), Optional.of(node)));
+        }
     }
 
     /**

@@ -174,12 +174,12 @@ public final class NodeLoads {
         return targets;
     }
 
-    /** The nodes for a new group; fewer than its copies if too few can take one. */
-    List<NodeId> placeNewGroup(GroupId group, int copies) {
-        List<NodeId> nodes = new ArrayList<>();
-        for (int i = 0; i < copies; i++)
+    /** The nodes that join the holders of a group up to its copies; fewer if too few can. */
+    List<NodeId> newcomers(GroupId group, Collection<NodeId> holders, int copies) {
+        List<NodeId> nodes = new ArrayList<>(holders);
+        for (int i = holders.size(); i < copies; i++)
             targets(group, nodes, Optional.empty()).stream().findFirst().ifPresent(nodes::add);
-        return nodes;
+        return nodes.subList(holders.size(), nodes.size());
     }
 
     /** Counts the replicas of a placed group. */

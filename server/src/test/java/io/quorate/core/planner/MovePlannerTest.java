@@ -266,6 +266,62 @@ final class MovePlannerTest {
         assertEquals(2, cluster.ring(SECOND).settings().w());
     }
 
+    /**
+     * Five voters and a learner, of which n04 is dead and n05 drains. A ring is on the first three.
+     */
+    private static PlannedCluster ringAmongUnfitVoters() {
+        var cluster = new PlannedCluster(3).grow(6, 1).createRings(1);
+        cluster.switchTo(1, 2, 3, 4, 5);
+        cluster.set(4, Health.DEAD);
+        cluster.apply(new PlacementChange.SetDraining(node(5), true));
+        return cluster;
+    }
+
+    @Test
+    void aRemovedMembersRingGoesToNoDeadOrDrainingVoterEvenInAPause() {
+        PlannedCluster cluster = ringAmongUnfitVoters();
+        cluster.apply(new PlacementChange.SetPaused(true));
+
+        cluster.remove(1);
+        cluster.rest();
+
+        assertEquals(List.of(node(2), node(3), node(6)), cluster.ring(SECOND).holders());
+    }
+
+    @Test
+    void aRingLacksARemovedReplicaUntilAMemberCanTakeIt() {
+        PlannedCluster cluster = ringAmongUnfitVoters();
+        cluster.set(6, Health.DOWN);
+
+        cluster.remove(1);
+        cluster.rest();
+
+        assertEquals(List.of(node(2), node(3)), cluster.ring(SECOND).replicas());
+        assertEquals(
+                List.of(
+                        "no member can take the replica: n04 is down; n05 is draining; n06 is down"),
+                obstacles(cluster));
+        cluster.set(4, Health.UP);
+        cluster.rest();
+        assertEquals(List.of(node(2), node(3), node(4)), cluster.ring(SECOND).holders());
+    }
+
+    @Test
+    void aRingThatLosesItsTargetAndAReplicaDuringAMoveGetsAllItsCopies() {
+        PlannedCluster cluster = ringAmongUnfitVoters().grow(1, 1);
+        cluster.apply(
+                new PlacementChange.MoveRing(
+                        SECOND,
+                        cluster.ring(SECOND).version(),
+                        new TreeSet<>(List.of(node(2), node(3), node(6)))));
+
+        cluster.remove(6);
+        cluster.remove(2);
+        cluster.rest();
+
+        assertEquals(List.of(node(1), node(3), node(7)), cluster.ring(SECOND).holders());
+    }
+
     @Test
     void onlyTheOperatorGivesUpARingsDeadReplica() {
         var cluster = new PlannedCluster(3).grow(5, 1).createRings(1);

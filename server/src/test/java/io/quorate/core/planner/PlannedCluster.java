@@ -91,6 +91,16 @@ final class PlannedCluster {
                         id, site, zone, host, Health.UP, DiskUsage.UNKNOWN, Integer.MAX_VALUE));
     }
 
+    /** Removes a member, of which the rings' replicas learn before the planner does. */
+    void remove(int number) {
+        nodes.remove(node(number));
+        for (GroupId ring : directory.rings().keySet())
+            directory =
+                    directory.after(
+                            new Command.ChangeRing(ring, new RingChange.Follow()),
+                            state().members());
+    }
+
     void set(int number, Health health) {
         set(number, health, DiskUsage.UNKNOWN);
     }

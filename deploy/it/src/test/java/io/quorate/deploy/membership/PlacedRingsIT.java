@@ -1,6 +1,7 @@
 package io.quorate.deploy.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
@@ -60,6 +61,10 @@ class PlacedRingsIT {
                         () -> assertEquals(0, cluster.node("n4").metric("quorate_quorum_keys")));
                 cluster.changeMembers("member", "remove", "n4");
                 cluster.node("n4").kill();
+                assertFalse(client.placement().status().groupsOn("n5").isEmpty());
+                cluster.changeMembers("member", "remove", "n5");
+                Eventually.holds(() -> assertAreOnVoters(client.placement().status()));
+                cluster.node("n5").kill();
                 writers.values().forEach(writer -> writer.awaitAcknowledged(10));
             } finally {
                 writers.values().forEach(RecordingWriter::close);
@@ -75,6 +80,13 @@ class PlacedRingsIT {
         assertTrue(
                 status.groupsAndRings().stream().allMatch(its -> its.move().isEmpty()),
                 status::toString);
+    }
+
+    private static void assertAreOnVoters(Placement.Status status) {
+        for (var ring : status.rings()) {
+            assertEquals(List.of("n1", "n2", "n3"), ring.replicas());
+            assertEquals(Optional.empty(), ring.move());
+        }
     }
 
     private static void assertHolds(KvClient keyspace, RecordingWriter writer) {
