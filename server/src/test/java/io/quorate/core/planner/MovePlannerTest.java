@@ -297,10 +297,8 @@ final class MovePlannerTest {
         cluster.rest();
 
         assertEquals(List.of(node(2), node(3)), cluster.ring(SECOND).replicas());
-        assertEquals(
-                List.of(
-                        "no member can take the replica: n04 is down; n05 is draining; n06 is down"),
-                obstacles(cluster));
+        String why = "n04 is down; n05 is draining; n06 is down";
+        assertEquals(List.of("no member can take the replica: " + why), obstacles(cluster));
         cluster.set(4, Health.UP);
         cluster.rest();
         assertEquals(List.of(node(2), node(3), node(4)), cluster.ring(SECOND).holders());

@@ -202,25 +202,16 @@ final class PlannedCluster {
                         nodes,
                         led,
                         new TreeMap<>());
-        directory
-                .replicaSets()
-                .forEach(
-                        (group, set) ->
-                                NodeId.nodesOf(set.voters()).stream()
-                                        .filter(state::isUp)
-                                        .findFirst()
-                                        .ifPresent(
-                                                leader ->
-                                                        led.put(
-                                                                group,
-                                                                new ClusterState.Group(
-                                                                        leader,
-                                                                        groupBytes,
-                                                                        votes.getOrDefault(
-                                                                                group,
-                                                                                NodeId.nodesOf(
-                                                                                        set
-                                                                                                .voters()))))));
+        SortedMap<GroupId, ReplicaSet> sets = directory.replicaSets();
+        for (GroupId group : sets.keySet()) {
+            SortedSet<NodeId> voting =
+                    votes.getOrDefault(group, NodeId.nodesOf(sets.get(group).voters()));
+            voting.stream()
+                    .filter(state::isUp)
+                    .findFirst()
+                    .ifPresent(
+                            it -> led.put(group, new ClusterState.Group(it, groupBytes, voting)));
+        }
         return state;
     }
 
