@@ -60,6 +60,15 @@ public final class BackupFrame {
         return Files.exists(backup.resolve(MANIFESTS_FILE));
     }
 
+    /** The directory of a backup in that form. Its {@link #MANIFESTS_FILE} may stand for it. */
+    private static Optional<Path> directoryOf(Path backup) {
+        if (backup.endsWith(MANIFESTS_FILE)
+                && Files.isRegularFile(backup)
+                && Files.exists(backup.resolveSibling(contentFile(1))))
+            return Optional.of(backup.toAbsolutePath().getParent());
+        return Optional.of(backup).filter(BackupFrame::isDirectory);
+    }
+
     /** The file with which a backup begins. */
     public static Path firstFile(Path backup) {
         return isDirectory(backup) ? backup.resolve(MANIFESTS_FILE) : backup;
@@ -136,7 +145,7 @@ public final class BackupFrame {
         /** {@code in} has the {@link #firstFile} of {@code backup}. The caller closes it. */
         public Reader(Path backup, InputStream in, Errors errors) throws IOException {
             this.in = in;
-            this.directory = Optional.of(backup).filter(BackupFrame::isDirectory);
+            this.directory = directoryOf(backup);
             this.errors = errors;
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) throw errors.notABackup();
             int version = readInt();

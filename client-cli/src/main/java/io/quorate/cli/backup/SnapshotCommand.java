@@ -209,7 +209,9 @@ public final class SnapshotCommand extends Subcommand {
 
     private int status() throws IOException {
         Path first = BackupFrame.firstFile(file);
-        if (!isStream()) FileErrors.checkIsNoDirectory(first);
+        if (!isStream() && Files.isDirectory(first))
+            throw new IOException(
+                    file + " is a directory without the file manifests, so it is no backup");
         try (InputStream in = isStream() ? streams().in() : Files.newInputStream(first)) {
             var checked = BackupFile.check(file, new BufferedInputStream(in, 1 << 20));
             streams().line(report(checked, "sound", Optional.empty()));

@@ -191,6 +191,8 @@ final class SnapshotCommandTest {
         assertEquals(0, saved.code(), saved.err());
         assertEquals(saved.out().replace("saved", "sound"), status().out());
         assertEquals(0, cluster.snapshotsHeld.get());
+        String manifests = file().resolve("manifests").toString();
+        assertEquals(status().out(), KvctlRun.kvctl("snapshot", "status", manifests).out());
         Path second = file().resolve("group-2");
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(second)));
@@ -210,6 +212,12 @@ final class SnapshotCommandTest {
         Files.delete(second);
         assertTrue(status().err().contains("it lacks group-2"), status()::err);
         assertEquals(1, save("--directory").code());
+    }
+
+    @Test
+    void anEmptyDirectoryIsNoBackup() throws IOException {
+        Files.createDirectory(file());
+        assertTrue(status().err().contains("without the file manifests"), status()::err);
     }
 
     private KvctlRun status() {
