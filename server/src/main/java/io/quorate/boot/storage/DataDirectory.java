@@ -125,6 +125,7 @@ public record DataDirectory(
                 for (String part : List.of(JOURNAL, STORE, RosterFile.GROUPS, RosterFile.FILE)) {
                     parts.deleteDirectory(part);
                 }
+                Files.deleteIfExists(path.resolve(DirectoryLock.FILE));
                 throw failed;
             }
             new IdentityFile(clusterId, node, newIncarnation(), engine, Optional.of(restoreId))

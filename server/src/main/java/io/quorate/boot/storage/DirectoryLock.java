@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -43,7 +44,8 @@ record DirectoryLock(FileChannel directory, FileChannel file) implements Closeab
                 FileChannel.open(
                         path.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try (var guard = new CloseGuard(file::close)) {
-            if (file.tryLock() == null) throw inUse(path);
+            // A restore that fails deletes the file while it has the lock.
+            if (file.tryLock() == null || Files.notExists(path.resolve(FILE))) throw inUse(path);
             return guard.keep(file);
         }
     }

@@ -365,7 +365,7 @@ class BackupRestorerTest {
 
     private void assertIsAsGoodAsNew(String dataDir) throws IOException {
         Path path = directory.resolve(dataDir);
-        if (Files.exists(path)) assertEquals(List.of("lock"), names(path));
+        if (Files.exists(path)) assertEquals(List.of(), names(path));
     }
 
     private static List<String> names(Path path) throws IOException {
