@@ -172,10 +172,13 @@ final class Operator {
         for (KeyspaceKind kind : KeyspaceKind.operated()) configure(cluster, kind);
     }
 
+    /** Every second backup is a directory. */
     private Path saveBackup() {
-        Path backup = cluster.directory.resolve("backup-" + ++backups + ".qs");
-        ProgramResult saved =
-                cluster.kvctl("snapshot save --up-to-date --timeout 3m " + backup).expect(0);
+        boolean isDirectory = ++backups % 2 == 1;
+        Path backup = cluster.directory.resolve("backup-" + backups + (isDirectory ? "" : ".qs"));
+        String save =
+                "snapshot save --up-to-date --timeout 3m " + (isDirectory ? "--directory " : "");
+        ProgramResult saved = cluster.kvctl(save + backup).expect(0);
         assertTrue(saved.took().toMinutes() < 3, "the backup waited for a member that is away");
         return backup;
     }
