@@ -8,9 +8,11 @@ import io.quorate.auth.AccessControl;
 import io.quorate.auth.PageAuthorizer;
 import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.ConsoleAuthority;
+import io.quorate.replica.node.PlacementReconciler;
+import io.quorate.replica.placement.PlacementStatus;
 import io.quorate.replica.standby.StandbyDriver;
 
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** The last stage of building a node: the web console, with its internal client and statistics. */
 record NodeConsole(
@@ -24,14 +26,19 @@ record NodeConsole(
         ReplicaRegistry replicas = node.threads().replicas();
         EventLoopGroup loops = NodeThreads.newLoop("console");
         StandbyDriver standby = node.network().standby().driver();
-        Supplier<NodeStats> read =
-                () ->
+        Function<PlacementStatus, NodeStats> read =
+                placed ->
                         replicas.nodeStats(
                                 swim.status(),
                                 node.reconciler().txns().stats(),
                                 standby.status(),
-                                node.reconciler().placement().statusIfUsed());
-        var stats = new LoopValue<>(node.threads().eventLoop(), read);
+                                placed);
+        PlacementReconciler placement = node.reconciler().placement();
+        var stats =
+                new LoopValue<>(node.threads().eventLoop(), () -> read.apply(placement.sample()));
+        var shown =
+                new LoopValue<>(
+                        node.threads().eventLoop(), () -> read.apply(placement.statusIfUsed()));
         AccessControl access = node.network().access();
         var client =
                 new InternalClient(
@@ -40,7 +47,7 @@ record NodeConsole(
                         node.config().cluster().id(),
                         node.servers().localClient(),
                         keyspace -> replicas.roster().directory().named(keyspace));
-        var pages = new ClusterConsole(node.config(), client, node.metrics(), stats, node.events());
+        var pages = new ClusterConsole(node.config(), client, node.metrics(), shown, node.events());
         var authorizer = new PageAuthorizer(access, node.threads().eventLoop());
         var authority = new ConsoleAuthority(access::areUsersOn, authorizer, client);
         return new NodeConsole(loops, client, stats, pages, authority);

@@ -149,7 +149,7 @@ final class NodeHealth {
         }
         if (replicas.first().served().engineView().leads()
                 && reconciler.directory().hasPlacedGroups())
-            addProblems(reconciler.placement().status(), problems);
+            addProblems(reconciler.placement().sample(), problems);
         return problems.stream().distinct().toList();
     }
 

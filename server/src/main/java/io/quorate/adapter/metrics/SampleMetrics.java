@@ -280,7 +280,7 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
                 now -> now.count(group -> group.leader().isEmpty()));
         all.gauge(
                 "groups.blocked",
-                "Placed groups and rings that need a move and cannot have it now",
+                "On group 1's leader: groups and rings that need a move and cannot have it now",
                 now -> now.groupsAndRings().filter(group -> group.obstacle().isPresent()).count());
         all.gauge(
                 "moves",

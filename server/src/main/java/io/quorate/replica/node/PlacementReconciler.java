@@ -16,6 +16,7 @@ import io.quorate.core.placement.Zones;
 import io.quorate.core.planner.ClusterState;
 import io.quorate.core.planner.DiskUsage;
 import io.quorate.core.planner.LeaderPlanner;
+import io.quorate.core.planner.MovePlan;
 import io.quorate.core.planner.MovePlanner;
 import io.quorate.core.planner.NodeState;
 import io.quorate.core.planner.NodeState.Health;
@@ -26,6 +27,7 @@ import io.quorate.replica.placement.PlacementMessage;
 import io.quorate.replica.placement.PlacementMessage.Leadership;
 import io.quorate.replica.placement.PlacementStatus;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -60,6 +62,7 @@ public final class PlacementReconciler {
     /** When this node first saw each group's open move. */
     private final Map<GroupId, SeenMove> seenMoves = new TreeMap<>();
 
+    private List<MovePlan.Obstacle> plannedObstacles = List.of();
     private long ledTerm;
     private long plannedVersion;
     private long plannedNanos;
@@ -111,6 +114,7 @@ public final class PlacementReconciler {
             reports.clear();
             downSinceNanos.clear();
             seenMoves.clear();
+            plannedObstacles = List.of();
             return;
         }
         ManagedGroup first = reconciler.first();
@@ -126,6 +130,7 @@ public final class PlacementReconciler {
             if (!reports.isUp(node)) downSinceNanos.putIfAbsent(node, nowNanos);
         }
         noteMoves(nowNanos, directory);
+        if (!first.engine.view().leads()) plannedObstacles = List.of();
         // A leader's state is current only when it has applied an entry of its own term.
         if (first.isIdleLeader() && first.state.applied().term() == ledTerm) lead(nowNanos, first);
     }
@@ -154,16 +159,30 @@ public final class PlacementReconciler {
                                         .map(ring -> (long) ring.goal().replicas().hashCode()));
     }
 
-    /** The placement as this node sees it. */
+    /** The placement as this node sees it. This runs the planner, to learn the obstacles. */
     public PlacementStatus status() {
-        return PlacementStatus.of(clusterState(), reports, this::moveAgeNanos);
+        ClusterState cluster = clusterState();
+        return PlacementStatus.of(
+                cluster, MovePlanner.plan(cluster).obstacles(), reports, this::moveAgeNanos);
     }
 
     /** Like {@link #status}, but empty if the cluster does not use placement, or has not begun. */
     public PlacementStatus statusIfUsed() {
-        boolean isUsed =
-                groups.containsKey(GroupId.FIRST) && reconciler.directory().usesPlacement();
-        return isUsed ? status() : PlacementStatus.NONE;
+        return isUsed() ? status() : PlacementStatus.NONE;
+    }
+
+    /**
+     * Like {@link #statusIfUsed}, but cheap: only group 1's leader has obstacles, from its last
+     * plan.
+     */
+    public PlacementStatus sample() {
+        return isUsed()
+                ? PlacementStatus.of(clusterState(), plannedObstacles, reports, this::moveAgeNanos)
+                : PlacementStatus.NONE;
+    }
+
+    private boolean isUsed() {
+        return groups.containsKey(GroupId.FIRST) && reconciler.directory().usesPlacement();
     }
 
     private long moveAgeNanos(GroupId group) {
@@ -189,7 +208,9 @@ public final class PlacementReconciler {
         plannedVersion = directory.version();
         plannedNanos = nowNanos;
         ClusterState cluster = clusterState();
-        for (PlacementChange change : MovePlanner.plan(cluster).changes())
+        MovePlan plan = MovePlanner.plan(cluster);
+        plannedObstacles = plan.obstacles();
+        for (PlacementChange change : plan.changes())
             first.propose(new Command.ChangePlacement(change));
         long switchover = cluster.members().switchovers() + 1;
         VoterPlanner.plan(cluster)

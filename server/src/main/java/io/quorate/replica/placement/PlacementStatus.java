@@ -10,7 +10,6 @@ import io.quorate.core.placement.ReplicaMove;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.planner.ClusterState;
 import io.quorate.core.planner.MovePlan;
-import io.quorate.core.planner.MovePlanner;
 import io.quorate.core.planner.NodeState;
 import io.quorate.core.planner.RingMove;
 
@@ -81,7 +80,10 @@ public record PlacementStatus(
             long ageNanos) {}
 
     public static PlacementStatus of(
-            ClusterState cluster, NodeReports reports, ToLongFunction<GroupId> moveAgeNanos) {
+            ClusterState cluster,
+            List<MovePlan.Obstacle> found,
+            NodeReports reports,
+            ToLongFunction<GroupId> moveAgeNanos) {
         PlacementSettings settings = cluster.directory().placement();
         List<Node> nodes =
                 cluster.nodes().values().stream()
@@ -93,9 +95,7 @@ public record PlacementStatus(
                                                 settings.draining().contains(node.id())))
                         .toList();
         Map<GroupId, MovePlan.Obstacle> obstacles = new TreeMap<>();
-        MovePlanner.plan(cluster)
-                .obstacles()
-                .forEach(its -> obstacles.putIfAbsent(its.group(), its));
+        found.forEach(its -> obstacles.putIfAbsent(its.group(), its));
         List<Group> groups = new ArrayList<>();
         List<Group> rings = new ArrayList<>();
         for (KeyspaceLocation location : cluster.directory().locations()) {

@@ -38,6 +38,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.placement.PlacementStatus;
 
 import org.junit.jupiter.api.Test;
 
@@ -342,5 +343,26 @@ final class GroupReconcilerTest {
         run(6);
         assertEquals(1, asked.size(), asked::toString);
         assertTrue(asked.getFirst().startsWith("1 to "));
+    }
+
+    @Test
+    void aSampleRunsNoPlannerAndHasTheObstaclesOfTheLeadersLastPlan() {
+        var keyspace =
+                new Command.CreateKeyspace(
+                        "a", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        var withoutLeader = Route.InGroup.placedOn(EngineKind.RAFT, 3, List.of(N2, N3), List.of());
+        first.apply(CommandCodec.encode(new Command.CreateRoutedKeyspace(keyspace, withoutLeader)));
+        run(1);
+        assertEquals(1, blocked(reconciler.placement().sample()));
+
+        first.leader = Optional.of(N2);
+        run(1);
+
+        assertEquals(0, blocked(reconciler.placement().sample()));
+        assertEquals(1, blocked(reconciler.placement().status()));
+    }
+
+    private static long blocked(PlacementStatus status) {
+        return status.count(group -> group.obstacle().isPresent());
     }
 }
