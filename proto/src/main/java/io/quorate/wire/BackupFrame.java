@@ -39,7 +39,7 @@ public final class BackupFrame {
     /** The file of a backup directory that has the header and all manifests. */
     public static final String MANIFESTS_FILE = "manifests";
 
-    private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION_ONE_GROUP = 1;
 
     /** The size of the random id that precedes the list of groups in the header. */

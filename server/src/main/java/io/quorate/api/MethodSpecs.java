@@ -19,6 +19,7 @@ import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LoadingGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.MultiTxnPart;
@@ -50,6 +51,7 @@ public final class MethodSpecs {
                     WatchGrpc.getServiceDescriptor(),
                     LeasesGrpc.getServiceDescriptor(),
                     HistoryGrpc.getServiceDescriptor(),
+                    LoadingGrpc.getServiceDescriptor(),
                     TransactionsGrpc.getServiceDescriptor(),
                     LocksGrpc.getServiceDescriptor(),
                     ElectionsGrpc.getServiceDescriptor(),
@@ -123,6 +125,16 @@ public final class MethodSpecs {
                     leader(HistoryGrpc.getCompactMethod()),
                     leader(HistoryGrpc.getSkipRevisionsMethod())
                             .requires((user, _) -> user.mayWriteSomewhere()),
+                    read(LoadingGrpc.getDumpKeysMethod())
+                            .requires((user, its) -> user.mayDump(its.getContext()))
+                            .routedBy(its -> keyspaceOf(its.getContext())),
+                    read(LoadingGrpc.getDumpLeasesMethod())
+                            .requires((user, its) -> user.mayDump(its.getContext()))
+                            .routedBy(its -> keyspaceOf(its.getContext())),
+                    leader(LoadingGrpc.getLoadMethod())
+                            .requires((user, its) -> user.mayLoad(its.getContext()))
+                            .routedBy(its -> keyspaceOf(its.getContext()))
+                            .with(Trait.REPEATABLE),
                     read(TransactionsGrpc.getListMethod()),
                     leader(TransactionsGrpc.getPauseMethod()),
                     leader(LocksGrpc.getLockMethod())
@@ -232,6 +244,10 @@ public final class MethodSpecs {
 
     private static <Q> MethodSpec<Q> leader(MethodDescriptor<Q, ?> method) {
         return MethodSpec.of(method).with(Trait.AT_LEADER);
+    }
+
+    private static Target keyspaceOf(RequestContext context) {
+        return Target.of(context.getKeyspace(), NO_CONTEXT);
     }
 
     private static Target inGroup(String keyspace, RequestContext context) {

@@ -2,6 +2,7 @@ package io.quorate.auth;
 
 import io.quorate.call.AccessErrors;
 import io.quorate.call.FailureCallback;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeySpan;
@@ -23,6 +24,13 @@ public interface ReadGuard {
 
     /** Whether the read may be served. If not, this method tells the caller why. */
     default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
+        if (!allows(state, keyspace, caller)) return false;
+        if (state.loading().isPresent()) caller.refused(KeyspaceErrors.loading());
+        return state.loading().isEmpty();
+    }
+
+    /** Whether the caller has the right to read. If not, this method tells the caller why. */
+    default boolean allows(KeyValueMachine state, int keyspace, FailureCallback caller) {
         Access access = authorize(state, keyspace);
         if (access != Access.ALLOWED) caller.refused(AccessErrors.of(access));
         return access == Access.ALLOWED;

@@ -113,6 +113,14 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return covers(right, keyspace(context), key);
     }
 
+    public boolean mayLoad(RequestContext context) {
+        return RequiredPermissions.mayLoad(keyspace(context), user);
+    }
+
+    public boolean mayDump(RequestContext context) {
+        return RequiredPermissions.mayDump(keyspace(context), user);
+    }
+
     public boolean mayWriteSomewhere() {
         return user.has(Right.WRITE);
     }

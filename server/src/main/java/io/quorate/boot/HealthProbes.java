@@ -85,6 +85,8 @@ record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
             case Failure.OtherEpoch other -> "another epoch, at " + other.here();
             case Failure.FutureFloor future -> "the cluster has not reached " + future.floor();
             case Failure.DiskStalled _ -> NodeHealth.DISK_HANGS;
+            case Failure.KeyspaceLoading _ -> "the keyspace is loading";
+            case Failure.ReservedLease _ -> "a lease's id is reserved";
             case Failure.KeyLocked _ -> "a key is locked";
             case Failure.VersionTooOld _ -> "the cluster's version is too old";
             case Failure.NoSpace _ -> "the disk is full";

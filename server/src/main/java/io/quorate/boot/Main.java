@@ -5,6 +5,7 @@ import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.ExitCode;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
+import io.quorate.boot.recovery.KeyspaceExtractor;
 import io.quorate.boot.recovery.SoleSurvivor;
 
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ public final class Main {
                 System.exit(ExitCode.USAGE.code());
             }
             case KvdCommandLine.Action.MakeSoleSurvivor(var config) -> makeSoleSurvivor(config);
+            case KvdCommandLine.Action.ExtractKeyspace wanted -> extract(wanted);
             case KvdCommandLine.Action.Run run -> run(run.config());
         }
     }
@@ -45,6 +47,17 @@ public final class Main {
             String result = SoleSurvivor.recover(config);
             Logging.flush();
             System.out.println(result);
+            System.exit(ExitCode.DONE.code());
+        } catch (StartupException why) {
+            cannotStart(why);
+        }
+    }
+
+    private static void extract(KvdCommandLine.Action.ExtractKeyspace wanted) {
+        Logging.start(KvdConfig.LogLevel.WARN);
+        try {
+            KeyspaceExtractor.run(wanted.backup(), wanted.keyspace(), wanted.file());
+            Logging.flush();
             System.exit(ExitCode.DONE.code());
         } catch (StartupException why) {
             cannotStart(why);

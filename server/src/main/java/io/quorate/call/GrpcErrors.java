@@ -75,6 +75,9 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
             case Failure.DiskStalled _ ->
                     ApiError.NOT_CONFIRMED.notDone(
                             "this member's disk hangs, so it cannot catch up");
+            case Failure.ReservedLease _ ->
+                    invalid("the id of a lease that clients use is less than 2^62");
+            case Failure.KeyspaceLoading _ -> KeyspaceErrors.loading();
             case Failure.VersionTooOld _ ->
                     ApiError.NOT_CONFIRMED.exception(
                             "bulk deletes, writes of more than 1 MiB and leases of more than 30"

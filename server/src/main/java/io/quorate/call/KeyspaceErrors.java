@@ -54,6 +54,10 @@ public final class KeyspaceErrors {
                         + " keyspace that it guards; not done");
     }
 
+    public static StatusRuntimeException loading() {
+        return ApiError.KEYSPACE_LOADING.notDone("the keyspace is loading");
+    }
+
     public static StatusRuntimeException deleted() {
         return ApiError.KEYSPACE_NOT_FOUND.exception("the keyspace was deleted");
     }

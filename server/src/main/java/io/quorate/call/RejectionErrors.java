@@ -32,6 +32,8 @@ public final class RejectionErrors {
                             "the keyspace was deleted (its number was " + unknown.keyspace() + ")");
             case Rejection.KeyspaceExists(String name) ->
                     ApiError.KEYSPACE_EXISTS.notDone("keyspace '" + name + "' already exists");
+            case Rejection.KeyspaceLoading _ -> KeyspaceErrors.loading();
+            case Rejection.LoadRefused(String why) -> ApiError.INVALID.notDone(why);
             case Rejection.TooManyKeyspaces(int max) ->
                     ApiError.KEYSPACE_FULL.notDone(clusterIsFull(max, "keyspaces"));
             case Rejection.TooManyGroups(int max) ->

@@ -10,6 +10,7 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Limits;
+import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
@@ -215,6 +216,7 @@ final class ProposalQueue implements Timed {
             Optional<Failure> error = isTimed ? whyNotTimed(nowNanos, write) : Optional.empty();
             if (error.isEmpty()) error = whyTooNew(write.command());
             if (error.isEmpty()) error = whyBeyondLimits(write.command());
+            if (error.isEmpty()) error = whyReservedLease(nowNanos, write.command());
             if (error.isEmpty()) error = FullDiskPolicy.whyNoBulkDelete(state, write.command());
             if (reserve.isPresent() && error.isEmpty())
                 error = reserve.get().whyNot(write.command(), size() + admitted.size() - renewals);
@@ -264,7 +266,8 @@ final class ProposalQueue implements Timed {
                         || (version < ClusterVersion.WITH_MULTI_TXNS
                                 && CommandCodec.isAcrossGroups(command))
                         || (version < ClusterVersion.WITH_REVISION_SKIPS
-                                && CommandCodec.skipsRevisions(command));
+                                && CommandCodec.skipsRevisions(command))
+                        || (version < ClusterVersion.WITH_TENANTS && CommandCodec.loads(command));
         return isTooNew ? notReady() : Optional.empty();
     }
 
@@ -273,6 +276,15 @@ final class ProposalQueue implements Timed {
                         && Limits.exceedsOldLimits(command)
                 ? Optional.of(new Failure.VersionTooOld())
                 : Optional.empty();
+    }
+
+    /** A leader that has not applied its whole log may have a newer version than it knows. */
+    private Optional<Failure> whyReservedLease(long nowNanos, Bytes command) {
+        if (state.clusterVersion() >= ClusterVersion.WITH_TENANTS
+                || !Limits.putsOnHighLease(command)) return Optional.empty();
+        return logTime.at(nowNanos).isEmpty()
+                ? notReady()
+                : Optional.of(new Failure.ReservedLease());
     }
 
     /**
@@ -291,6 +303,7 @@ final class ProposalQueue implements Timed {
         boolean addsOne =
                 switch (request.withoutUser()) {
                     case Command.GrantLease _, Command.RegisterClient _ -> true;
+                    case Command.Load load -> load.step() instanceof LoadStep.Leases;
                     case Command _ -> CommandCodec.ttlPuts(command) > 0;
                 };
         return addsOne

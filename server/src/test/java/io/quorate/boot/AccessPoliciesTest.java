@@ -83,7 +83,7 @@ final class AccessPoliciesTest {
                     Digests OBSERVE, History OPERATE, History/SkipRevisions WRITE,
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
-            Transactions OBSERVE, Transactions/Pause BACKUP,
+            Loading DUMP, Loading/Load LOAD, Transactions OBSERVE, Transactions/Pause BACKUP,
             Placement OPERATE, Placement/Status SIGNED_IN,
             Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
             Standby/Recover RECOVER,
@@ -136,7 +136,8 @@ final class AccessPoliciesTest {
         for (MethodDescriptor<?, ?> method : Stream.concat(apiMethods(), others).toList()) {
             String name = method.getFullMethodName();
             assertEquals(
-                    "ACCESS_" + demand(name).replaceAll("READ|WRITE|LOCK|VISIBLE", "KEYS"),
+                    "ACCESS_"
+                            + demand(name).replaceAll("READ|WRITE|LOCK|VISIBLE|DUMP|LOAD", "KEYS"),
                     MethodSpec.of(method).policy().name(),
                     name);
         }
@@ -222,6 +223,8 @@ final class AccessPoliciesTest {
             case "VISIBLE" -> Set.of(RIGHT_READ);
             case "LOCK" -> Set.of(RIGHT_LOCK, RIGHT_LEASE);
             case "ROOT_OR_SELF" -> Set.of(RIGHT_ROOT);
+            case "DUMP" -> Set.of(RIGHT_BACKUP);
+            case "LOAD" -> Set.of(RIGHT_OPERATE, RIGHT_READ, Right.RIGHT_WRITE);
             case "RECOVER" -> Set.of(RIGHT_OPERATE);
             default -> Set.of(Right.valueOf("RIGHT_" + demand));
         };
@@ -232,6 +235,7 @@ final class AccessPoliciesTest {
         if (demand.equals("VISIBLE")) return Set.of(RIGHT_LEASE);
         Set<Right> others = EnumSet.range(RIGHT_READ, RIGHT_BACKUP);
         others.remove(lacking);
+        if (demand.equals("DUMP")) others.remove(RIGHT_OPERATE);
         if (lacking == Right.RIGHT_LOCK) others.remove(RIGHT_READ);
         if (lacking == RIGHT_OBSERVE) others.removeAll(Set.of(RIGHT_OPERATE, RIGHT_BACKUP));
         return others;

@@ -20,7 +20,10 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
@@ -32,6 +35,7 @@ import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -166,6 +170,33 @@ final class RightsReplicaTest {
         assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(all).failure());
         cluster.leader().liveStore().leaveFree(2 * Store.DELETES_FREE_BYTES_MIN);
         assertEquals(Optional.of(new Outcome.Deleted(2, 1)), cluster.write(all).outcome());
+    }
+
+    @Test
+    void noPutOnAHighLeaseAndNoLoadReachesTheLogOfAnOlderVersion() {
+        ReplicaCluster cluster = cluster(GroupId.FIRST);
+        long high = Limits.LEASE_ID_MAX + 1;
+        var put =
+                new Command.Put(
+                        Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.EMPTY, high, Previous.LEFT_OUT);
+        var nested =
+                new Command.Once(
+                        1,
+                        1,
+                        1,
+                        CommandCodec.encode(new Command.Txn(List.of(), List.of(), List.of(put))));
+        var load = new Command.Load(Keyspaces.DEFAULT, "etcd", 5, new LoadStep.Begin());
+        cluster.putUntilDone("a", "1");
+        for (Command command : List.of(put, nested))
+            assertEquals(
+                    Optional.of(new Failure.ReservedLease()), cluster.write(command).failure());
+        assertEquals(
+                Optional.of(new Failure.NotLeader(Optional.empty())),
+                cluster.write(load).failure());
+        cluster.upgradeVersion();
+        assertEquals(
+                Optional.of(new Outcome.Refused(new Rejection.UnknownLease(high))),
+                cluster.write(put).outcome());
     }
 
     /** A keyspace can be deleted with less space than other commands need. */

@@ -69,6 +69,9 @@ public final class EmbeddedNode implements AutoCloseable {
             case Action.Run run -> run.config();
             case Action.UsageError wrong ->
                     throw new IllegalArgumentException(String.join("\n", wrong.problems()));
+            case Action.ExtractKeyspace _ ->
+                    throw new IllegalArgumentException(
+                            "extract-keyspace starts no node: give it to kvd");
             case Action.Print _, Action.MakeSoleSurvivor _ ->
                     throw new IllegalArgumentException(
                             "--help, --version, --print-config and --sole-survivor start no node:"

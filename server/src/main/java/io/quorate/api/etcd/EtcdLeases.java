@@ -49,17 +49,13 @@ final class EtcdLeases {
 
     /** Throws "lease not found" if the id is out of range. 0 means no lease, and passes. */
     static void requirePossible(long lease) {
-        if (isImpossible(lease)) throw EtcdError.LEASE_NOT_FOUND.exception();
-    }
-
-    private static boolean isImpossible(long lease) {
-        return lease < 0 || lease > Limits.LEASE_ID_MAX;
+        if (lease < 0) throw EtcdError.LEASE_NOT_FOUND.exception();
     }
 
     static CompletableFuture<Etcd.LeaseGrantResponse> grant(
             EtcdCall call, Etcd.LeaseGrantRequest request) {
         if (request.getTTL() > TTL_SECONDS_MAX) throw EtcdError.TTL_TOO_LARGE.exception();
-        if (isImpossible(request.getID()))
+        if (request.getID() < 0 || request.getID() > Limits.LEASE_ID_MAX)
             throw Status.INVALID_ARGUMENT
                     .withDescription("a lease's id is 1 to 2^62 - 1")
                     .asRuntimeException();

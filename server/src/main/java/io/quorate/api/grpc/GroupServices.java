@@ -41,6 +41,7 @@ import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LoadingGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.PlacementGrpc;
@@ -112,6 +113,8 @@ final class GroupServices {
                 WatchGrpc.bindService(watches),
                 LeasesGrpc.bindService(leases),
                 HistoryGrpc.bindService(history),
+                LoadingGrpc.bindService(
+                        new LoadingService(context, local.firstState()::clusterVersion)),
                 LocksGrpc.bindService(locks),
                 ElectionsGrpc.bindService(locks),
                 ClusterGrpc.bindService(new ClusterService(context, description, checks)),

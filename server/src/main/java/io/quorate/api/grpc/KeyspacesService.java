@@ -251,6 +251,9 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                             .named(name)
                             .map(placement::toWire)
                             .ifPresent(response::setKeyspace);
+                    state.loading()
+                            .map(LoadingService::toWire)
+                            .ifPresent(load -> response.getKeyspaceBuilder().setLoading(load));
                     Responses.send(responses, response.build());
                 };
         group.names().read(level::read, name, group.names().failureCallback(responses), respond);

@@ -6,6 +6,7 @@ import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
 import io.quorate.call.AccessErrors;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.InvariantViolation;
@@ -196,6 +197,10 @@ final class LeasesService implements LeasesGrpc.AsyncService {
         Access access = permit.authorize(current, user -> user.has(Right.LEASE));
         if (access != Access.ALLOWED) {
             Responses.fail(responses, AccessErrors.of(access));
+            return;
+        }
+        if (current.loading().isPresent()) {
+            Responses.fail(responses, KeyspaceErrors.loading());
             return;
         }
         var response = ListLeasesResponse.newBuilder();

@@ -57,6 +57,8 @@ public final class PipelineFailures {
                     Failure.Behind _ ->
                     true;
             case Failure.FutureRevision _,
+                    Failure.KeyspaceLoading _,
+                    Failure.ReservedLease _,
                     Failure.Compacted _,
                     Failure.OtherEpoch _,
                     Failure.FutureFloor _,

@@ -118,6 +118,7 @@ record WriteResponses(ResponseHeaders headers) {
                 case Outcome.Txn nested -> each.setTxn(result(operation.getTxn(), nested));
                 case Outcome.Registered _,
                         Outcome.Leased _,
+                        Outcome.Loaded _,
                         Outcome.Compacted _,
                         Outcome.OfKeyspace _,
                         Outcome.Begun _,

@@ -22,9 +22,6 @@ import java.util.OptionalLong;
 /** The commands of locks and elections. Each is idempotent. */
 final class LockCommands {
 
-    /** A lease id that is never granted. */
-    private static final long NO_LEASE = Long.MAX_VALUE;
-
     private LockCommands() {}
 
     /**
@@ -70,11 +67,11 @@ final class LockCommands {
         Fence place = fence(keyspace, wireFence);
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
-        long lease = LockQueue.lease(place.key()).orElse(NO_LEASE);
+        OptionalLong lease = LockQueue.lease(place.key());
+        // A key that names no lease is no entry, so it gets two compares that cannot both hold.
+        Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         return new Command.Txn(
-                List.of(created(key, place.createRevision()), attached(key, lease)),
-                List.of(delete),
-                List.of());
+                List.of(created(key, place.createRevision()), isEntry), List.of(delete), List.of());
     }
 
     /** Whether {@link #dequeue} found the queue entry. */

@@ -13,6 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ public final class KvdCommandLine {
     private static final String PRINT_CONFIG = "--print-config";
     private static final String SOLE_SURVIVOR = "--sole-survivor";
 
+    private static final String EXTRACT_KEYSPACE = "extract-keyspace";
+
     private KvdCommandLine() {}
 
     /** What a command line asks for. */
@@ -36,6 +39,9 @@ public final class KvdCommandLine {
 
         /** Turn this stopped node into the cluster's only member, then exit. */
         record MakeSoleSurvivor(KvdConfig config) implements Action {}
+
+        /** Write one keyspace of a whole backup to a file, then exit. */
+        record ExtractKeyspace(Path backup, String keyspace, Path file) implements Action {}
 
         /**
          * Print the text on standard output, and exit with {@code ExitCode.DONE}. The note goes to
@@ -61,6 +67,8 @@ public final class KvdCommandLine {
 
     /** Reads a command line and the environment. Opens only the config file that they name. */
     public static Action read(List<String> arguments, Map<String, String> environment) {
+        if (!arguments.isEmpty() && arguments.getFirst().equals(EXTRACT_KEYSPACE))
+            return extraction(arguments.subList(1, arguments.size()));
         var command = new CommandLine(spec());
         command.setExpandAtFiles(false);
         command.setInterpolateVariables(false);
@@ -92,6 +100,20 @@ public final class KvdCommandLine {
         return flags.hasMatchedOption(SOLE_SURVIVOR)
                 ? new Action.MakeSoleSurvivor(config)
                 : new Action.Run(config);
+    }
+
+    private static Action extraction(List<String> operands) {
+        if (operands.contains("--help")) return read(List.of("--help"), Map.of());
+        if (operands.size() != 3)
+            return new Action.UsageError(List.of(EXTRACT_KEYSPACE + " wants BACKUP KEYSPACE FILE"));
+        try {
+            return new Action.ExtractKeyspace(
+                    SettingParsers.file(operands.get(0)),
+                    operands.get(1),
+                    SettingParsers.file(operands.get(2)));
+        } catch (InvalidSettingException noPath) {
+            return new Action.UsageError(List.of(EXTRACT_KEYSPACE + ": " + noPath.getMessage()));
+        }
     }
 
     /** Finds flags that are given twice, which picocli silently accepts in an option group. */

@@ -23,6 +23,9 @@ final class KvdHelp {
               kvd --id n2 --initial-cluster $C --client-listen 127.0.0.1:7102 --http-listen 127.0.0.1:7302
               kvd --id n3 --initial-cluster $C --client-listen 127.0.0.1:7103 --http-listen 127.0.0.1:7303
 
+            `kvd extract-keyspace BACKUP KEYSPACE FILE` runs no node. It writes one keyspace of a backup
+            of `kvctl snapshot save` to a file for `kvctl keyspace restore`.
+
             You can give each setting as a flag (--data-dir /d), as an environment variable
             (KVD_DATA_DIR=/d) or in the config file (`data-dir: /d`; # begins a comment). A flag
             wins over the environment, the environment over the file, the file over the default.\

@@ -197,6 +197,14 @@ public sealed interface Command {
     /** Raises the revision to at least the given one without a write. Since cluster version 9. */
     record SkipRevisions(long revision) implements Command {}
 
+    /**
+     * One step of copying keys into a keyspace with their revisions. Since cluster version 9.
+     *
+     * @param source names what is copied
+     * @param base the revision of the source at which its keys are copied
+     */
+    record Load(int keyspace, String source, long base, LoadStep step) implements Command {}
+
     /** Creates a keyspace, with a name that {@link Keyspaces#whyInvalidName} accepts. */
     record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
             implements Command {}

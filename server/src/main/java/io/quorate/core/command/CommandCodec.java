@@ -65,6 +65,7 @@ public final class CommandCodec {
     private static final int BULK_DELETE = 44;
     private static final int SKIP_REVISIONS = 51;
     private static final int CHANGE_PLACEMENT = 52;
+    private static final int LOAD = 53;
 
     private static final int NO_FLAGS = 0;
 
@@ -129,6 +130,7 @@ public final class CommandCodec {
             case Command.CompactOlder older ->
                     head(to, COMPACT, BY_AGE).varint(older.retentionNanos());
             case Command.SkipRevisions(long revision) -> head(to, SKIP_REVISIONS).varint(revision);
+            case Command.Load load -> LoadCodec.write(head(to, LOAD), load);
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS));
             case Command.KeepState(NodeId member) -> head(to, KEEP_STATE).node(member);
@@ -281,6 +283,7 @@ public final class CommandCodec {
                             : new Command.Compact(reader.varint());
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
             case SKIP_REVISIONS -> new Command.SkipRevisions(reader.varint());
+            case LOAD -> LoadCodec.read(reader);
             case KEEP_STATE -> new Command.KeepState(reader.node());
             case CREATE_KEYSPACE -> readCreateKeyspace(reader);
             case CREATE_ROUTED_KEYSPACE ->
@@ -394,6 +397,7 @@ public final class CommandCodec {
         int flags = command.at(FLAGS_AT) & ~BY_RULES_OF_VERSION_2;
         if (kind < CLOCK) return OperationCodec.hasTtl(flags);
         if (needsUsers(command)) return kind == BY && (flags & TIMED) != 0;
+        if (kind == LOAD) return true; // Its last step renews the leases.
         boolean isToARevision = kind == COMPACT && flags == NO_FLAGS;
         boolean isInternal =
                 kind == COMPARE_DIGESTS
@@ -439,11 +443,26 @@ public final class CommandCodec {
      * who sent it.
      */
     public static boolean skipsRevisions(Bytes command) {
+        return hasKind(command, SKIP_REVISIONS);
+    }
+
+    /** Whether an encoded command is a {@link Command.Load}, with or without a user. */
+    public static boolean loads(Bytes command) {
+        return hasKind(command, LOAD);
+    }
+
+    /** False if an encoded command is of a kind that puts no key. */
+    static boolean mayPut(Bytes command) {
+        return command.size() > FLAGS_AT
+                && (command.at(1) < CLOCK || command.at(1) == ONCE || command.at(1) == BY);
+    }
+
+    private static boolean hasKind(Bytes command, int kind) {
         if (command.size() <= FLAGS_AT) return false;
-        if (command.at(1) != BY) return command.at(1) == SKIP_REVISIONS;
+        if (command.at(1) != BY) return command.at(1) == kind;
         var reader = new RowReader(command.slice(FLAGS_AT + 1, command.size()), "a command");
         Caller.read(reader); // Skips the user.
-        return skipsRevisions(reader.rest());
+        return hasKind(reader.rest(), kind);
     }
 
     /** Whether an encoded command requires {@link ClusterVersion#WITH_USERS} or later. */
@@ -455,7 +474,7 @@ public final class CommandCodec {
     public static boolean isAcrossGroups(Bytes command) {
         if (command.size() <= FLAGS_AT) return false;
         int kind = command.at(1);
-        return kind == BY || kind == ONCE
+        return (kind == BY || kind == ONCE)
                 ? (command.at(FLAGS_AT) & ACROSS_GROUPS) != 0
                 : (kind >= TxnCodec.MULTI_TXN && kind <= TxnCodec.RELEASE);
     }

@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.access.AccountChange;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Limits on commands. A node checks them before it proposes a command, and never when it applies
@@ -44,6 +45,12 @@ public final class Limits {
      * tiny entry may delete, read or return megabytes.
      */
     public static final int APPLY_WORK_BYTES_MAX = 4 << 20;
+
+    /**
+     * A step of a load ends once it has read this many bytes of rows, as {@code BatchCost} counts
+     * them. Changing the limit, or how they are counted, would make replicas diverge.
+     */
+    public static final int LOAD_WORK_BYTES_MAX = 2 << 20;
 
     /** How many operations or conditions one list of a transaction may hold. */
     public static final int TXN_LIST_MAX = 128;
@@ -111,7 +118,7 @@ public final class Limits {
     /** How many registered clients there may be. Each takes about 200 bytes of memory. */
     public static final int CLIENTS_MAX = 100_000;
 
-    /** The highest id of a lease that clients use. */
+    /** The highest id of a lease that a client is granted. A loaded lease may have any id. */
     public static final long LEASE_ID_MAX = (1L << 62) - 1;
 
     /** How many leases there may be. Each takes about 100 bytes of memory. */
@@ -181,6 +188,29 @@ public final class Limits {
                         && grant.ttlNanos() > TTL_NANOS_MAX);
     }
 
+    /**
+     * Whether an encoded command puts a key on a lease above {@link #LEASE_ID_MAX}. Before {@link
+     * ClusterVersion#WITH_TENANTS} such a lease is a key's own, and a replica would not refuse it.
+     */
+    public static boolean putsOnHighLease(Bytes command) {
+        return CommandCodec.mayPut(command) && putsOnHighLease(CommandCodec.decode(command));
+    }
+
+    private static boolean putsOnHighLease(Command command) {
+        return switch (command.withoutUser()) {
+            case Command.Once once -> putsOnHighLease(once.change());
+            case Command.Fenced fenced -> putsOnHighLease(fenced.change());
+            case Command.Put put -> put.lease() > LEASE_ID_MAX;
+            case Command.Txn txn ->
+                    Stream.concat(txn.success().stream(), txn.failure().stream())
+                            .anyMatch(
+                                    its ->
+                                            its instanceof Command nested
+                                                    && putsOnHighLease(nested));
+            case Command _ -> false;
+        };
+    }
+
     /** Why a node must not propose a command, as an error message; empty if it is valid. */
     public static Optional<String> whyInvalid(Command command) {
         return switch (command) {
@@ -205,6 +235,7 @@ public final class Limits {
             case Command.LeaseTimeToLive query -> whyInvalidLease(query.lease());
             case Command.RevokeLease revoke -> whyInvalidLease(revoke.lease());
             case Command.Compact compact -> whyInvalidRevision(compact.revision());
+            case Command.Load load -> LoadLimits.whyInvalid(load);
             case Command.CompactOlder _ -> Optional.of("clients cannot compact by age");
             case Command.SkipRevisions(long revision) ->
                     revision < 1 || revision > SKIPPED_REVISION_MAX
@@ -263,7 +294,7 @@ public final class Limits {
     }
 
     private static Optional<String> whyInvalidLeaseOrTtl(Command.Put put) {
-        if (put.ttlNanos() == 0) return whyInvalidClientLease(put.lease());
+        if (put.ttlNanos() == 0) return whyInvalidLease(put.lease());
         if (put.lease() != 0) {
             return Optional.of("a key has either a lease or a time to live, not both");
         }
@@ -278,9 +309,7 @@ public final class Limits {
     }
 
     private static Optional<String> whyInvalidLease(long lease) {
-        return lease < 0 || lease == Long.MAX_VALUE
-                ? Optional.of("a lease's id is less than 2^63 - 1")
-                : Optional.empty();
+        return lease < 0 ? Optional.of("a lease's id is less than 2^63") : Optional.empty();
     }
 
     /** Why a time to live is out of bounds; empty if it is not. */

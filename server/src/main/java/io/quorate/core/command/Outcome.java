@@ -96,6 +96,9 @@ public sealed interface Outcome {
     /** A keyspace after it was created, altered or deleted, and the revision of that change. */
     record OfKeyspace(long revision, Keyspace keyspace) implements Outcome {}
 
+    /** A step of a load was taken, for the first {@code done} of its keys, events or leases. */
+    record Loaded(int done) implements Outcome {}
+
     /** The state machine refused the command, which changed nothing. */
     record Refused(Rejection rejection) implements Outcome {}
 

@@ -27,6 +27,7 @@ public final class OutcomeCodec {
     private static final int UNKNOWN_KEYSPACE = 20;
     private static final int KEYSPACE_FULL = 21;
     private static final int VALUE_TOO_LARGE = 22;
+    private static final int KEYSPACE_LOADING = 23;
 
     private static final int BEGUN = 30;
     private static final int COMMITTED = 31;
@@ -83,6 +84,7 @@ public final class OutcomeCodec {
                     Outcome.Leased _,
                     Outcome.Compacted _,
                     Outcome.OfKeyspace _,
+                    Outcome.Loaded _,
                     Outcome.Nothing _ ->
                     throw unexpected(outcome);
         }
@@ -109,7 +111,9 @@ public final class OutcomeCodec {
             case Rejection.TxnTimedOut(GroupId group) ->
                     to.unsignedByte(TXN_TIMED_OUT).varint(group.value());
             case Rejection.Forbidden(Access why) -> to.unsignedByte(FORBIDDEN).choice(why);
+            case Rejection.KeyspaceLoading _ -> to.unsignedByte(KEYSPACE_LOADING);
             case Rejection.Compacted _,
+                    Rejection.LoadRefused _,
                     Rejection.KeyLocked _,
                     Rejection.FutureRevision _,
                     Rejection.KeyspaceExists _,
@@ -131,7 +135,7 @@ public final class OutcomeCodec {
         return new IllegalArgumentException("no change comes to this: " + what);
     }
 
-    private static void write(RowWriter to, List<KeyVersion> found) {
+    static void write(RowWriter to, List<KeyVersion> found) {
         to.list(found, one -> write(to.sized(one.key()), one.version()));
     }
 
@@ -189,6 +193,7 @@ public final class OutcomeCodec {
             case VALUE_TOO_LARGE -> new Rejection.ValueTooLarge(from.varint());
             case TXN_TIMED_OUT -> new Rejection.TxnTimedOut(CommandCodec.group(from));
             case FORBIDDEN -> new Rejection.Forbidden(from.choice(Access.values()));
+            case KEYSPACE_LOADING -> new Rejection.KeyspaceLoading();
             case NOT_CACHED -> new Rejection.ResponseNotCached();
             default -> throw from.malformed("is of the unknown kind " + kind);
         };
@@ -200,7 +205,7 @@ public final class OutcomeCodec {
         return flag == 1;
     }
 
-    private static List<KeyVersion> found(RowReader from) {
+    static List<KeyVersion> found(RowReader from) {
         return from.list(() -> new KeyVersion(from.sized(), version(from)));
     }
 

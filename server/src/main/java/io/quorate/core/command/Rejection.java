@@ -24,6 +24,12 @@ public sealed interface Rejection {
 
     record KeyspaceExists(String name) implements Rejection {}
 
+    /** The group's keyspace is loading, and takes only the steps of its load. */
+    record KeyspaceLoading() implements Rejection {}
+
+    /** A step of a load does not fit the keyspace's state. */
+    record LoadRefused(String why) implements Rejection {}
+
     /** There are {@code max} keyspaces, counting deleted ones that still have keys to remove. */
     record TooManyKeyspaces(int max) implements Rejection {}
 

@@ -32,6 +32,7 @@ public final class RequiredPermissions {
             case Command.BulkDelete delete -> covers(Right.WRITE, delete.keys(), of);
             case Command.Once once -> areMet(CommandCodec.decodeWrite(once.change()), of);
             case Command.SkipRevisions _ -> of.has(Right.WRITE);
+            case Command.Load load -> mayLoad(load.keyspace(), of);
             case Command.RegisterClient _, Command.KeepAliveClient _, Command.UnregisterClient _ ->
                     isSignedIn(of);
             case Command.GrantLease _,
@@ -54,6 +55,19 @@ public final class RequiredPermissions {
         };
     }
 
+    /** Whether the user owns a keyspace, or is an operator who may read and write all its keys. */
+    public static boolean mayLoad(int keyspace, Privileges of) {
+        var all = new Keys.Range(keyspace, Bytes.EMPTY, Bytes.EMPTY);
+        return of.owns(keyspace)
+                || (of.has(Right.OPERATE)
+                        && covers(Right.READ, all, of)
+                        && covers(Right.WRITE, all, of));
+    }
+
+    public static boolean mayDump(int keyspace, Privileges of) {
+        return of.has(Right.BACKUP) || mayLoad(keyspace, of);
+    }
+
     /** Whether the caller is signed in, or is anonymous but has at least one permission. */
     public static boolean isSignedIn(Privileges of) {
         return !of.user().caller().isAnonymous() || of.hasAnyRight();
@@ -69,6 +83,7 @@ public final class RequiredPermissions {
             case Command.Write _,
                     Command.BulkDelete _,
                     Command.SkipRevisions _,
+                    Command.Load _,
                     Command.Once _,
                     Command.RegisterClient _,
                     Command.KeepAliveClient _,

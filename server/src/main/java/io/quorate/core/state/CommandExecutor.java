@@ -25,6 +25,7 @@ import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreView;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -46,6 +48,7 @@ import java.util.function.Supplier;
 final class CommandExecutor {
 
     static final Outcome KEY_LOCKED = new Outcome.Refused(new Rejection.KeyLocked());
+    static final Outcome LOADING = new Outcome.Refused(new Rejection.KeyspaceLoading());
 
     private enum Run {
         /** Checks the command and applies its changes. */
@@ -64,9 +67,10 @@ final class CommandExecutor {
     private final LeaseTable leases;
     private final KeyspaceTable keyspaces;
     private final TxnTable txns;
+    private final LoadTable load;
     private final IntFunction<Usage> reserved;
     private final EntryBudget budget = new EntryBudget();
-    private final Map<Long, Long> ttlLeases = new LinkedHashMap<>();
+    private final SequencedMap<Long, Long> ttlLeases = new LinkedHashMap<>();
     private long index;
     private ApplyRules rules = ApplyRules.OF_VERSION_1;
     private Owner owner = Owner.ANYONE;
@@ -78,7 +82,9 @@ final class CommandExecutor {
             EntryChanges entryChanges,
             LeaseTable leases,
             KeyspaceTable keyspaces,
-            TxnTable txns) {
+            TxnTable txns,
+            LoadTable load) {
+        this.load = load;
         this.views = views;
         this.txns = txns;
         this.reserved = txns::reserved;
@@ -98,6 +104,7 @@ final class CommandExecutor {
             ApplyRules entryRules,
             Owner entryOwner,
             StoreBatch batch) {
+        if (load.isLoading()) return LOADING;
         entryChanges.begin();
         budget.begin(entryRules);
         ttlLeases.clear();
@@ -121,6 +128,7 @@ final class CommandExecutor {
 
     /** Tries this group's part of a two-phase commit to decide its vote, and keeps no change. */
     Outcome dryRun(TxnPart part) {
+        if (load.isLoading()) return LOADING;
         entryChanges.begin();
         budget.begin(ApplyRules.OF_VERSION_2);
         run = Run.DRY;
@@ -184,7 +192,8 @@ final class CommandExecutor {
     private int endedTtlLeases() {
         int count = 0;
         for (EntryChanges.Change change : entryChanges.changes()) {
-            if (change.leaseBefore() >= LeaseTable.TTL_LEASE_ID_MIN) count++;
+            long lease = change.leaseBefore();
+            if (leases.isOfKey(lease) || ttlLeases.containsKey(lease)) count++;
         }
         return count;
     }
@@ -363,7 +372,8 @@ final class CommandExecutor {
             budget.reject(rejection.get());
             return new Outcome.Nothing();
         }
-        if (put.lease() != 0 && !leases.isLive(put.lease(), owner)) {
+        if (put.lease() != 0
+                && (!leases.isLive(put.lease(), owner) || leases.isOfKey(put.lease()))) {
             budget.reject(new Rejection.UnknownLease(put.lease()));
             return new Outcome.Nothing();
         }
@@ -382,7 +392,11 @@ final class CommandExecutor {
                 && !leases.hasCapacityFor(ttlLeases.size() + 1, rules, owner)) {
             budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
         }
-        long lease = LeaseTable.ttlLeaseId(index, ttlLeases.size());
+        long lease =
+                leases.freeIdFrom(
+                        ttlLeases.isEmpty()
+                                ? LeaseTable.ttlLeaseId(index, 0)
+                                : ttlLeases.lastEntry().getKey() + 1);
         ttlLeases.put(lease, ttlNanos);
         return lease;
     }

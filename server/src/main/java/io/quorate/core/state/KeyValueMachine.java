@@ -15,6 +15,7 @@ import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Limits;
+import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
@@ -49,6 +50,8 @@ import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LastPromotion;
 import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.state.table.LoadProgress;
+import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.state.table.LogTimeTable;
 import io.quorate.core.state.table.MembersTable;
 import io.quorate.core.state.table.RevisionJumps;
@@ -106,6 +109,8 @@ public final class KeyValueMachine {
     private IncrementalDigest digest;
     private CorruptionCheckTable comparison;
     private ClusterVersionTable version;
+    private LoadTable load;
+    private KeyspaceLoader loader;
     private RangeCounts counts;
     private BulkDeletion.Tables ofDeletions;
 
@@ -157,6 +162,7 @@ public final class KeyValueMachine {
         this.directory = new DirectoryTable(store, digest, keyspaces);
         this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
         this.txns = new TxnTable(store, digest, pending.cost());
+        this.load = new LoadTable(store, digest);
         this.authorizer = new Authorizer(accounts, clients, leases, version);
         this.tables =
                 List.of(
@@ -172,10 +178,15 @@ public final class KeyValueMachine {
                         txns.rows(),
                         comparison,
                         version,
+                        load,
                         digest);
         var entryChanges =
                 new EntryChanges(pending, this::layOut, this.new ChangeDispatcher(), empty);
-        this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces, txns);
+        this.executor =
+                new CommandExecutor(store::view, entryChanges, leases, keyspaces, txns, load);
+        this.loader =
+                new KeyspaceLoader(
+                        store, load, entryChanges, pending, keyspaces, leases, history, txns);
         this.twoPhaseCommit = new TwoPhaseCommit(txns, executor, authorizer, accounts, clients);
         this.counts = new RangeCounts();
         this.ofDeletions =
@@ -324,7 +335,13 @@ public final class KeyValueMachine {
      */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
+        if (load.isLoading()) return clients.nextDeadline();
         return DeadlineQueue.earlier(clients.nextDeadline(), leases.nextDeadline());
+    }
+
+    /** How far the load of the group's keyspace is; empty unless the keyspace is loading. */
+    public Optional<LoadProgress> loading() {
+        return load.committed().filter(progress -> !progress.isFinished());
     }
 
     /** The revision, as of the last applied entry. */
@@ -405,6 +422,7 @@ public final class KeyValueMachine {
     /** Starts a deletion if the entry is an authorized bulk delete that no lock blocks. */
     private Optional<BulkDeletion> beginDeletion(Entry entry) {
         return isBulkDelete(entry)
+                        && !load.isLoading()
                         && authorizer.authorize(CommandCodec.decode(entry.payload()))
                                 instanceof Authorizer.Verdict.Execute(Command.BulkDelete delete, _)
                         && !txns.blocks(delete)
@@ -474,6 +492,7 @@ public final class KeyValueMachine {
             long index, Command command, ApplyRules rules, Owner owner, Caller caller) {
         long now = time.now();
         long newId = idBase + idsSkipped + index;
+        if (load.isLoading() && needsOpenKeyspace(command)) return CommandExecutor.LOADING;
         return switch (command) {
             case Command.MultiTxn txn -> begin(txn, caller, Optional.empty());
             case Command.Write write -> write(write, index, rules, owner);
@@ -495,11 +514,12 @@ public final class KeyValueMachine {
             case Command.Compact compact -> history.compact(compact, pending.revision());
             case Command.CompactOlder older -> history.compact(older, now, pending.revision());
             case Command.SkipRevisions(long revision) -> skipTo(revision);
+            case Command.Load step -> load(step, now);
             case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
-            case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);
+            case Command.AlterKeyspace alter -> keyspaces.alter(alter, this::nextRevision);
             case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
             case Command.AlterRing alter -> directory.alter(alter, pending::advance);
             case Command.ChangeRing change ->
@@ -511,7 +531,7 @@ public final class KeyValueMachine {
             case Command.DeleteKeyspace delete ->
                     txns.blocks(delete)
                             ? CommandExecutor.KEY_LOCKED
-                            : directory.delete(delete, pending::advance);
+                            : directory.delete(delete, this::nextRevision);
             case Command.ChangeAccounts(AccountChange change) ->
                     accounts.change(change, version.now(), pending::advance);
             case Command.SetRights(Accounts copy) -> accounts.copy(copy);
@@ -519,6 +539,35 @@ public final class KeyValueMachine {
             case Command.Clock clock -> advanceTime(clock.nanos(), ApplyRules.OF_VERSION_1);
             case Command.ExpireLeases due -> advanceTime(due.nanos(), ApplyRules.OF_VERSION_2);
         };
+    }
+
+    /** Whether a loading keyspace refuses a command. The executor refuses writes and votes. */
+    private static boolean needsOpenKeyspace(Command command) {
+        return switch (command) {
+            case Command.BulkDelete _,
+                    Command.GrantLease _,
+                    Command.KeepAliveLease _,
+                    Command.LeaseTimeToLive _,
+                    Command.RevokeLease _,
+                    Command.Compact _,
+                    Command.CompactOlder _,
+                    Command.SkipRevisions _ ->
+                    true;
+            case Command _ -> false;
+        };
+    }
+
+    /** Makes a revision, unless the keyspace is loading: its revisions are then the source's. */
+    private long nextRevision() {
+        return load.isLoading() ? pending.revision() : pending.advance();
+    }
+
+    private Outcome load(Command.Load command, long now) {
+        if (command.step() instanceof LoadStep.Finish) {
+            hasSkipped = true;
+            counts = new RangeCounts();
+        }
+        return loader.apply(command, now, batch);
     }
 
     /**
@@ -544,7 +593,7 @@ public final class KeyValueMachine {
     private Outcome advanceTime(long nanos, ApplyRules rules) {
         time.advanceTo(nanos);
         clients.expire(time.now(), rules);
-        executor.expireLeases(time.now(), rules, batch);
+        if (!load.isLoading()) executor.expireLeases(time.now(), rules, batch);
         keyspaces.nextDeleted().ifPresent(keyspace -> executor.removeRows(keyspace, rules, batch));
         return NOTHING;
     }
@@ -650,7 +699,7 @@ public final class KeyValueMachine {
             digest.changed(change.row(), change.live(), change.left());
             leases.moved(change.row(), change.leaseBefore(), change.lease());
             keyspaces.changed(change);
-            events.add(change, store);
+            if (!load.isLoading()) events.add(change, store);
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.quorate.core.state.mvcc.PurgeRows.PurgeRange;
 import io.quorate.core.state.mvcc.PurgeScan;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreView;
@@ -27,6 +28,10 @@ public final class UnfinishedDeletion {
      * false if the store cannot accept the writes.
      */
     public static boolean remove(Store store) {
+        // The changes beyond the revision of a loading keyspace are the events of its load.
+        try (StoreView view = store.view()) {
+            if (LoadTable.loading(view).isPresent()) return true;
+        }
         long revision = RowLayout.Applied.of(store).revision() + 1;
         ChangeId first = ChangeId.first(revision);
         ChangeId end = ChangeId.first(revision + 1);

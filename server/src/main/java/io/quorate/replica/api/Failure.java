@@ -40,6 +40,12 @@ public sealed interface Failure {
     /** The command exceeds the size limits of the group's current cluster version. */
     record VersionTooOld() implements Failure {}
 
+    /** A put names a lease with an id that only keys' own leases have in this cluster version. */
+    record ReservedLease() implements Failure {}
+
+    /** The group's keyspace is loading, and serves no reads. */
+    record KeyspaceLoading() implements Failure {}
+
     /** The request gave up waiting for a key that a cross-group transaction has locked. */
     record KeyLocked() implements Failure {}
 

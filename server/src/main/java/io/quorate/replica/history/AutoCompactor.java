@@ -36,7 +36,7 @@ public final class AutoCompactor {
      * value, if this node leads and knows it.
      */
     public Optional<Command> due(long nowNanos, OptionalLong logNanos) {
-        if (logNanos.isEmpty()) return Optional.empty();
+        if (logNanos.isEmpty() || state.loading().isPresent()) return Optional.empty();
         if (lastNanos.isPresent() && nowNanos - lastNanos.get() < INTERVAL_NANOS_MIN) {
             return Optional.empty();
         }

@@ -105,6 +105,8 @@ public final class ReadQueue implements Timed {
         BiConsumer<KeyValueMachine, ReplicaPosition> serve =
                 (state, position) -> {
                     if (position.revision() >= revision) callback.serve(state, position);
+                    else if (state.loading().isPresent())
+                        callback.failed(new Failure.KeyspaceLoading());
                     else callback.failed(new Failure.FutureRevision(revision, position.revision()));
                 };
         arrived.add(ReadCallback.of(serve, callback::failed));
@@ -185,7 +187,8 @@ public final class ReadQueue implements Timed {
         @Override
         public void serve(KeyValueMachine state, ReplicaPosition position) {
             long first = Math.max(state.compactedRevision(), state.jumps().readableFrom(revision));
-            if (revision >= first) callback.serve(state, position);
+            if (state.loading().isPresent()) callback.failed(new Failure.KeyspaceLoading());
+            else if (revision >= first) callback.serve(state, position);
             else callback.failed(new Failure.Compacted(revision, first));
         }
 

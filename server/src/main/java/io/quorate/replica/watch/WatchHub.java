@@ -135,6 +135,7 @@ public final class WatchHub {
 
     /** Wakes the watches whose keys were changed by the batch of entries just applied. */
     public void applied() {
+        endIfLoading();
         if (watchers.isEmpty()) return;
         if (!state.keyspaces().lastDeleted().isEmpty()) endDeleted();
         state.events()
@@ -178,6 +179,13 @@ public final class WatchHub {
         while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt(), _ -> true);
     }
 
+    /** Ends all watches if a load has begun, because its keys arrive without events. */
+    private void endIfLoading() {
+        if (watchers.isEmpty() || state.loading().isEmpty()) return;
+        var why = new WatchEnd.Compacted(revision + 1, state.loading().get().base() + 1);
+        while (!watchers.isEmpty()) endSome(why, _ -> true);
+    }
+
     /** Allows new watches again, because the replica's state no longer counts as corrupt. */
     public void cleared() {
         isQuarantined = false;
@@ -199,6 +207,7 @@ public final class WatchHub {
 
     /** Continues after a snapshot install. Watches read the skipped changes from the store. */
     public void installed() {
+        endIfLoading();
         endDeleted();
         if (watchers.isEmpty()) return;
         authorizeWatches();

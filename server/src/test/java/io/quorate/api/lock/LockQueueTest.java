@@ -11,6 +11,7 @@ import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
@@ -147,7 +148,7 @@ class LockQueueTest {
         assertThrows(StatusRuntimeException.class, () -> queue(""));
         assertThrows(StatusRuntimeException.class, () -> queue("n".repeat(8_176)));
         LockQueue longest = queue("n".repeat(8_175));
-        enter(longest, Long.MAX_VALUE - 1, ANY);
+        enter(longest, Limits.LEASE_ID_MAX, ANY);
     }
 
     private LockQueue.Rank rank(long lease, long created) {

@@ -396,10 +396,22 @@ class KvdCommandLineTest {
         return run(arguments).cluster().id();
     }
 
+    @Test
+    void extractingAKeyspaceTakesThreeOperands() {
+        assertEquals(
+                new KvdCommandLine.Action.ExtractKeyspace(Path.of("all"), "orders", Path.of("one")),
+                read("extract-keyspace all orders one"));
+        assertEquals(
+                new KvdCommandLine.Action.UsageError(
+                        List.of("extract-keyspace wants BACKUP KEYSPACE FILE")),
+                read("extract-keyspace all"));
+    }
+
     private static KvdConfig run(String arguments) {
         return switch (read(arguments)) {
             case KvdCommandLine.Action.Run run -> run.config();
             case KvdCommandLine.Action.MakeSoleSurvivor survive -> survive.config();
+            case KvdCommandLine.Action.ExtractKeyspace other -> throw new AssertionError(other);
             case KvdCommandLine.Action.Print print -> throw new AssertionError(print.text());
             case KvdCommandLine.Action.UsageError refused ->
                     throw new AssertionError(refused.text());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -112,6 +114,20 @@ class CommandCodecTest {
                     new Command.RevokeLease(Long.MAX_VALUE - 1),
                     new Command.Compact(1),
                     new Command.SkipRevisions(302),
+                    load(new LoadStep.Begin()),
+                    load(
+                            new LoadStep.BaseKeys(
+                                    List.of(
+                                            new KeyVersion(
+                                                    Bytes.utf8("k"),
+                                                    new Version(
+                                                            Bytes.utf8("v"),
+                                                            4,
+                                                            3,
+                                                            2,
+                                                            Long.MAX_VALUE))))),
+                    load(new LoadStep.Leases(List.of(new LoadStep.SavedLease(Long.MAX_VALUE, 1)))),
+                    load(new LoadStep.Finish(302)),
                     new Command.Compact(Long.MAX_VALUE),
                     new Command.CompactOlder(1),
                     new Command.CompactOlder(Long.MAX_VALUE),
@@ -148,6 +164,30 @@ class CommandCodecTest {
         refuses(Bytes.wrap(new byte[] {1, 26, 0, 1, -1, 0, 0, 0, 0}));
         refuses(Bytes.wrap(new byte[] {1, 26, 0, 0, 0, 0, 0, 0}));
         refuses(Bytes.wrap(new byte[] {1, 26, 0, 1, 'a', 9, 0, 0, 0}));
+    }
+
+    private static Command load(LoadStep step) {
+        return new Command.Load(2, "s", 5, step);
+    }
+
+    @Test
+    void encodesTheEventsOfALoad() {
+        var put = new LoadStep.Event(6, 0, Bytes.utf8("a"), Optional.of(Bytes.utf8("v")), 7);
+        var delete = new LoadStep.Event(6, 1, Bytes.utf8("b"), Optional.empty(), 0);
+        Command command = load(new LoadStep.Events(List.of(put, delete)));
+        Bytes bytes =
+                Bytes.wrap(
+                        HexFormat.of()
+                                .parseHex(
+                                        "013500"
+                                                + "02017305"
+                                                + "0202"
+                                                + "0600016101017607"
+                                                + "060101620000"));
+        assertEquals(bytes, CommandCodec.encode(command));
+        assertEquals(command, CommandCodec.decode(bytes));
+        assertTrue(CommandCodec.dependsOnTime(bytes), "leases are renewed by the leader's time");
+        refuses(Bytes.wrap(new byte[] {1, 53, 0, 2, 0, 5, 5}));
     }
 
     @Test

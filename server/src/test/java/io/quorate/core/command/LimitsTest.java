@@ -63,10 +63,10 @@ class LimitsTest {
         var ofLease = Optional.of("a time to live is 1 to 9000000000 seconds");
         for (long nanos : new long[] {0, -1, Limits.LEASE_TTL_NANOS_MAX + 1, Long.MAX_VALUE})
             assertEquals(ofLease, Limits.whyInvalid(new Command.GrantLease(0, nanos)));
-        var lease = Optional.of("a lease's id is less than 2^63 - 1");
+        var lease = Optional.of("a lease's id is less than 2^63");
         var owner = Optional.of("the id of a lease that clients use is less than 2^62");
         assertEquals(owner, Limits.whyInvalid(new Command.GrantLease(-1, 1_000_000_000L)));
-        assertEquals(lease, Limits.whyInvalid(new Command.RevokeLease(Long.MAX_VALUE)));
+        assertEquals(lease, Limits.whyInvalid(new Command.RevokeLease(-1)));
         assertEquals(
                 Optional.of("clients cannot set the time"),
                 Limits.whyInvalid(new Command.Clock(1)));

@@ -58,7 +58,8 @@ final class UserCommandCodecTest {
                         3,
                         "h",
                         new TreeMap<>(Map.of("k", secret)),
-                        new TreeSet<>(List.of("r")));
+                        new TreeSet<>(List.of("r")),
+                        User.NO_HOME);
         var accounts =
                 new Accounts(
                         9,

@@ -155,6 +155,7 @@ final class KeyValueHistory {
             case Outcome.Read _,
                     Outcome.Registered _,
                     Outcome.Leased _,
+                    Outcome.Loaded _,
                     Outcome.Compacted _,
                     Outcome.OfKeyspace _,
                     Outcome.Begun _,
@@ -200,7 +201,7 @@ final class KeyValueHistory {
     private void propose() {
         int count = 1 + random.nextInt(8);
         for (int i = 0; i < count; i++) {
-            long index = log.size() + 1;
+            long index = log.size() + 1L;
             long term = log.isEmpty() ? 1 : log.getLast().term() + random.nextInt(8) / 7;
             Entry entry =
                     random.nextInt(12) == 0

@@ -170,7 +170,7 @@ class TimeToLiveTest {
         long ofAnotherKey = LeaseTable.TTL_LEASE_ID_MIN;
         var shared =
                 new Command.Put(1, Bytes.utf8("a"), Bytes.EMPTY, ofAnotherKey, Previous.LEFT_OUT);
-        assertTrue(Limits.whyInvalid(shared).isPresent());
+        assertTrue(Limits.putsOnHighLease(CommandCodec.encode(shared)));
         assertTrue(Limits.whyInvalid(new Command.GrantLease(ofAnotherKey, TTL)).isPresent());
         assertEquals(Optional.empty(), Limits.whyInvalid(new Command.KeepAliveLease(ofAnotherKey)));
     }

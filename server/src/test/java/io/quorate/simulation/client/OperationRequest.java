@@ -93,6 +93,7 @@ record OperationRequest(Operation operation) implements ClientRequest<Operation.
                 case Outcome.Read _,
                         Outcome.Registered _,
                         Outcome.Leased _,
+                        Outcome.Loaded _,
                         Outcome.Compacted _,
                         Outcome.OfKeyspace _,
                         Outcome.Begun _,
@@ -176,6 +177,8 @@ record OperationRequest(Operation operation) implements ClientRequest<Operation.
                         Failure.Fenced _,
                         Failure.DiskStalled _,
                         Failure.VersionTooOld _,
+                        Failure.KeyspaceLoading _,
+                        Failure.ReservedLease _,
                         Failure.KeyLocked _,
                         Failure.ChangeFailure _ -> {}
             }

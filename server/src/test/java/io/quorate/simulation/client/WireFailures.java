@@ -38,6 +38,8 @@ public final class WireFailures {
             case Failure.Behind _ -> notDone(Reason.BEHIND, RETRY_AFTER_NANOS);
             case Failure.OtherEpoch _ -> notDone(Reason.OTHER_EPOCH, 0);
             case Failure.FutureFloor _ -> notDone(Reason.FUTURE_FLOOR, 0);
+            case Failure.KeyspaceLoading _ -> notDone(Reason.KEYSPACE_LOADING, 0);
+            case Failure.ReservedLease _ -> notDone(Reason.INVALID, 0);
             case Failure.NoSpace _ -> notDone(Reason.NO_SPACE, 0);
             case Failure.StateCorrupt _ -> notDone(Reason.STATE_UNSOUND, 0);
             case Failure.StatesDiverged _ -> notDone(Reason.STATES_DIVIDED, RETRY_AFTER_NANOS);
@@ -68,6 +70,8 @@ public final class WireFailures {
             case Rejection.KeyLocked _ -> notDone(Reason.KEY_LOCKED, RETRY_AFTER_NANOS);
             case Rejection.TxnTimedOut _ -> notDone(Reason.TXN_ABORTED, 0);
             case Rejection.UnknownLease _ -> notDone(Reason.LEASE_NOT_FOUND, 0);
+            case Rejection.KeyspaceLoading _ -> notDone(Reason.KEYSPACE_LOADING, 0);
+            case Rejection.LoadRefused _ -> notDone(Reason.INVALID, 0);
             case Rejection.LeaseExists _ -> notDone(Reason.LEASE_EXISTS, 0);
             case Rejection.UnknownKeyspace _ -> notDone(Reason.KEYSPACE_NOT_FOUND, 0);
             case Rejection.KeyspaceExists _ -> notDone(Reason.KEYSPACE_EXISTS, 0);

@@ -322,6 +322,8 @@ public final class MembershipOperator {
                         Failure.NoSpace _,
                         Failure.DiskStalled _,
                         Failure.VersionTooOld _,
+                        Failure.KeyspaceLoading _,
+                        Failure.ReservedLease _,
                         Failure.KeyLocked _,
                         Failure.DiskLost _,
                         Failure.Fenced _,

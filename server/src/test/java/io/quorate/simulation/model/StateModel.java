@@ -234,6 +234,7 @@ public final class StateModel {
                     Command.AlterRing _,
                     Command.DeleteKeyspace _,
                     Command.SkipRevisions _,
+                    Command.Load _,
                     Command.By _,
                     Command.ChangeAccounts _,
                     Command.SetRights _ ->

@@ -119,6 +119,7 @@ public final class HistoryWorkload {
                                 Outcome.Txn _,
                                 Outcome.Registered _,
                                 Outcome.Leased _,
+                                Outcome.Loaded _,
                                 Outcome.OfKeyspace _,
                                 Outcome.Begun _,
                                 Outcome.Committed _,

@@ -55,6 +55,8 @@ final class EmbeddedRunner extends NodeRunner {
                     case Action.Run(KvdConfig config) -> begin(config);
                     case Action.MakeSoleSurvivor(KvdConfig config) ->
                             completedFuture(makeSoleSurvivor(config));
+                    case Action.ExtractKeyspace _ ->
+                            throw new IllegalArgumentException("extract-keyspace starts no node");
                     case Action.Print print -> completedFuture(exit(print.text(), ExitCode.DONE));
                     case Action.UsageError wrong ->
                             completedFuture(exit(wrong.text(), ExitCode.USAGE));

@@ -131,7 +131,11 @@ public final class EntryChanges {
 
     /** Puts a value under a row key. {@code live} is the key's current version, if it has one. */
     public void put(Bytes row, Optional<VersionRow> live, Bytes value, long lease) {
-        ChangeId id = next();
+        put(next(), row, live, value, lease);
+    }
+
+    /** A put under a given id, which must be above that of every stored change. */
+    public void put(ChangeId id, Bytes row, Optional<VersionRow> live, Bytes value, long lease) {
         Optional<VersionRow.Head> head = live.map(VersionRow::readHead);
         VersionRow made =
                 head.isPresent()
@@ -142,7 +146,21 @@ public final class EntryChanges {
 
     /** Deletes the key stored at the row key {@code row}. {@code live} is its current version. */
     public void delete(Bytes row, VersionRow live) {
-        add(deletion(row, next(), live));
+        delete(next(), row, live);
+    }
+
+    /** A delete under a given id, which must be above that of every stored change. */
+    public void delete(ChangeId id, Bytes row, VersionRow live) {
+        add(deletion(row, id, live));
+    }
+
+    /**
+     * Sets a key to a version as it is, for {@link #commitWithoutHistory}. It never becomes a stub,
+     * because it has no id of its own to store the value under.
+     */
+    public void replace(Bytes row, Optional<VersionRow> live, Version by) {
+        var left = Optional.of(VersionRow.of(by));
+        add(new Change(row, next(), live, left, live.map(VersionRow::readHead), by.lease()));
     }
 
     private static Change deletion(Bytes row, ChangeId id, VersionRow live) {
@@ -185,10 +203,26 @@ public final class EntryChanges {
                 });
     }
 
+    /** Adds the changes to the batch, and keeps nothing of the versions that they supersede. */
+    public void commitWithoutHistory(StoreBatch batch) {
+        for (Change change : changes) {
+            change.live()
+                    .filter(VersionRow::isStub)
+                    .ifPresent(stub -> batch.delete(ColumnFamily.VALUES, stub.valueKey()));
+            batchChanges.set(change.row(), change.left());
+            listener.changed(change);
+        }
+    }
+
     /** Adds the changes to the batch. */
     public void commit(StoreBatch batch) {
         if (changes.isEmpty()) return;
         batchChanges.advance();
+        commitWithoutRevision(batch);
+    }
+
+    /** Adds changes with given ids to the batch, and leaves the state's revision as it is. */
+    public void commitWithoutRevision(StoreBatch batch) {
         Set<Bytes> indexed = new LinkedHashSet<>();
         for (Change change : changes) {
             if (change.ended().isPresent()) {

@@ -52,6 +52,7 @@ import java.util.TreeMap;
  *       KeyspaceTable})
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
+ *   <li>{@code 'g' 'l'}: the last load of the group's keyspace ({@code LoadTable})
  *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})
  *   <li>{@code 'u'}: the users and roles, or a group's copy of them ({@code AccountTable})
  *   <li>{@code 'x'} and more: transactions across groups ({@code TxnTable})

@@ -67,6 +67,14 @@ public record VersionRow(Bytes head, Bytes tail) {
                 head(change, before.createRevision(), before.version() + 1, lease), value);
     }
 
+    /** The row of a version that was copied from elsewhere, as the first change of its revision. */
+    public static VersionRow of(Version copied) {
+        ChangeId change = ChangeId.first(copied.modRevision());
+        return new VersionRow(
+                head(change, copied.createRevision(), copied.version(), copied.lease()),
+                copied.value());
+    }
+
     /** Wraps a stored row without splitting it into metadata and value. */
     public static VersionRow whole(Bytes row) {
         return new VersionRow(row, Bytes.EMPTY);

@@ -6,6 +6,8 @@ import io.quorate.core.command.Command;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowSource;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
@@ -32,6 +34,15 @@ public final class InitialState {
     /** The base added to a log index to form a lease or client id; 0 in the metadata group. */
     public static long idBase(Store store) {
         return RowLayout.number(store, ID_BASE_KEY);
+    }
+
+    static boolean isOfFirstGroup(RowSource store) {
+        return store.get(ColumnFamily.META, ID_BASE_KEY).isEmpty();
+    }
+
+    /** The number of the group's range of ids, from 1 on; 0 in the metadata group. */
+    public static long idRange(Store store) {
+        return idBase(store) / IDS_PER_GROUP;
     }
 
     /**

@@ -36,13 +36,13 @@ final class LeaseExpiryQueue {
      * holds, because the failover may have lost that client's latest keep-alives.
      */
     long deadline(long id, LeaseRecord lease) {
-        boolean isRenewed = promotedNanos > 0 && id < LeaseTable.TTL_LEASE_ID_MIN && lease.isLive();
+        boolean isRenewed = promotedNanos > 0 && !lease.isOfKey(id) && lease.isLive();
         return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
     }
 
     /** Picks one of three deadline queues: for key TTLs, for live leases, or for ended leases. */
     DeadlineQueue of(long id, LeaseRecord lease) {
-        if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
+        if (lease.isOfKey(id)) return ttlKeys;
         return lease.isLive() ? held : ending;
     }
 

@@ -2,6 +2,7 @@ package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Owner;
+import io.quorate.core.command.LoadStep;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
@@ -14,8 +15,11 @@ import io.quorate.core.store.Varints;
  * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
  *     ended and its remaining keys are due for removal now
  * @param user the owner's id; 0 if there is no owner, in which case the stored row omits this field
+ * @param isLoadedHigh whether a load brought this lease with an id that would otherwise make it a
+ *     key's own. Only then does the stored row have this field
  */
-record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringTable.Row {
+record LeaseRecord(long ttlNanos, long deadline, long user, boolean isLoadedHigh)
+        implements ExpiringTable.Row {
 
     /**
      * The deadline value that marks a lease as ended. Such a lease is due for removal at once, and
@@ -24,12 +28,26 @@ record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringT
     static final long ENDED = 0;
 
     static LeaseRecord granted(long ttlNanos, long now, Owner owner) {
-        return new LeaseRecord(ttlNanos, deadline(now, ttlNanos), owner.user());
+        return new LeaseRecord(ttlNanos, deadline(now, ttlNanos), owner.user(), false);
+    }
+
+    static LeaseRecord loaded(LoadStep.SavedLease saved, long now) {
+        return new LeaseRecord(
+                saved.ttlNanos(),
+                deadline(now, saved.ttlNanos()),
+                0,
+                saved.id() >= LeaseTable.TTL_LEASE_ID_MIN);
+    }
+
+    /** Whether this lease, which has this id, is the one behind a key's time to live. */
+    boolean isOfKey(long id) {
+        return id >= LeaseTable.TTL_LEASE_ID_MIN && !isLoadedHigh;
     }
 
     /** The renewed lease. Its deadline never moves earlier. */
     LeaseRecord renewed(long now) {
-        return new LeaseRecord(ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user);
+        return new LeaseRecord(
+                ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user, isLoadedHigh);
     }
 
     /**
@@ -41,11 +59,11 @@ record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringT
     }
 
     LeaseRecord ended() {
-        return new LeaseRecord(ttlNanos, ENDED, user);
+        return new LeaseRecord(ttlNanos, ENDED, user, isLoadedHigh);
     }
 
     LeaseRecord endedUntil(long retryNanos) {
-        return new LeaseRecord(0, retryNanos, user);
+        return new LeaseRecord(0, retryNanos, user, isLoadedHigh);
     }
 
     boolean isLive() {
@@ -55,13 +73,18 @@ record LeaseRecord(long ttlNanos, long deadline, long user) implements ExpiringT
     @Override
     public Bytes encode() {
         var to = new RowWriter(3 * Varints.BYTES_MAX).varint(ttlNanos).varint(deadline);
+        if (isLoadedHigh) return to.varint(user).flag(true).done();
         return (user == 0 ? to : to.varint(user)).done();
     }
 
     static LeaseRecord decode(Bytes row) {
         var from = new RowReader(row, "a lease");
         var lease =
-                new LeaseRecord(from.varint(), from.varint(), from.isAtEnd() ? 0 : from.varint());
+                new LeaseRecord(
+                        from.varint(),
+                        from.varint(),
+                        from.isAtEnd() ? 0 : from.varint(),
+                        !from.isAtEnd() && from.flag());
         from.end();
         return lease;
     }

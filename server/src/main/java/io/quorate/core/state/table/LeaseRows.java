@@ -1,11 +1,13 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.LoadStep;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +63,44 @@ public final class LeaseRows {
             }
         }
         return Optional.of(keys);
+    }
+
+    /** A cursor over the rows of all attached keys, ascending by lease. */
+    static StoreCursor allAttached(StoreView view) {
+        return view.cursor(ColumnFamily.META, RowLayout.prefix(ATTACHED), RowLayout.prefix(LEASE));
+    }
+
+    /**
+     * The live leases of a keyspace, ascending: all of its group, or in group 1 those with a key in
+     * it. The lease behind a key's time to live has the time that is left by the log's clock.
+     */
+    public static List<LoadStep.SavedLease> saved(StoreView view, int keyspace) {
+        List<LoadStep.SavedLease> saved = new ArrayList<>();
+        boolean isShared = InitialState.isOfFirstGroup(view);
+        long now = LogTimeTable.of(view);
+        try (StoreCursor keys = allAttached(view);
+                StoreCursor rows =
+                        view.cursor(
+                                ColumnFamily.META,
+                                RowLayout.prefix(LEASE),
+                                RowLayout.prefix(LEASE + 1))) {
+            for (; rows.isValid(); rows.next()) {
+                long id = ExpiringTable.id(rows.key());
+                LeaseRecord lease = LeaseRecord.decode(rows.value());
+                if (!lease.isLive() || (isShared && !hasKeyIn(keyspace, id, keys))) continue;
+                long nanos = lease.isOfKey(id) ? lease.deadline() - now : lease.ttlNanos();
+                saved.add(new LoadStep.SavedLease(id, Math.max(1, nanos)));
+            }
+        }
+        return saved;
+    }
+
+    /** Moves the cursor forward, so ask for leases in ascending order. */
+    private static boolean hasKeyIn(int keyspace, long lease, StoreCursor keys) {
+        Bytes from = attached(lease, RowLayout.begin(keyspace, Bytes.EMPTY));
+        Bytes to = attached(lease, RowLayout.end(keyspace, Bytes.EMPTY));
+        if (keys.isValid() && keys.key().compareTo(from) < 0) keys.seek(from);
+        return keys.isValid() && keys.key().compareTo(to) < 0;
     }
 
     /** Extracts a key, in its stored form, from the row that attaches it to a lease. */

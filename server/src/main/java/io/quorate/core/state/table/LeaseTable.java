@@ -6,6 +6,7 @@ import io.quorate.core.access.Owner;
 import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Limits;
+import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.digest.IncrementalDigest;
@@ -16,8 +17,11 @@ import io.quorate.core.state.row.StoredRowIterator;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,7 +39,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     /**
      * The lowest id of a TTL lease, which belongs to a single key that was put with a time to live.
      * Such a lease ends when its key is deleted or overwritten. Its id is unique, because it
-     * contains the log index of the put.
+     * contains the log index of the put. A loaded lease is an ordinary one, whatever its id.
      */
     public static final long TTL_LEASE_ID_MIN = Limits.LEASE_ID_MAX + 1;
 
@@ -155,6 +159,49 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;
     }
 
+    /** The first id from this one on that no lease has. A loaded lease may have any. */
+    public long freeIdFrom(long first) {
+        long id = first;
+        while (find(id).isPresent()) id++;
+        return id;
+    }
+
+    /** Whether a lease exists, and is the one behind a key's time to live. */
+    public boolean isOfKey(long id) {
+        return id >= TTL_LEASE_ID_MIN && find(id).filter(lease -> lease.isOfKey(id)).isPresent();
+    }
+
+    public boolean isEmpty() {
+        return counts.total() == 0;
+    }
+
+    /** Stores a lease of a load, or replaces it. Returns why not, if there are too many. */
+    public Optional<Rejection> load(LoadStep.SavedLease saved, long now) {
+        if (find(saved.id()).isEmpty()
+                && counts.total() >= Limits.LEASES_MAX + Limits.RESERVE_FOR_OTHERS)
+            return Optional.of(new Rejection.TooManyLeases(Limits.LEASES_MAX));
+        change(saved.id(), Optional.of(LeaseRecord.loaded(saved, now)));
+        return Optional.empty();
+    }
+
+    /** Gives each lease its full time. The batch must not have changed any lease. */
+    public void renewAll(long now) {
+        committed.forEach((id, lease) -> change(id, Optional.of(lease.renewed(now))));
+    }
+
+    /** The lowest id that a key in the store is attached to, and that no lease has. */
+    public OptionalLong firstMissing(Store store) {
+        try (StoreView view = store.view();
+                StoreCursor rows = LeaseRows.allAttached(view)) {
+            while (rows.isValid()) {
+                long id = id(rows.key());
+                if (find(id).isEmpty()) return OptionalLong.of(id);
+                rows.seek(LeaseRows.attachedEnd(id));
+            }
+        }
+        return OptionalLong.empty();
+    }
+
     /** Whether this many more leases are allowed. */
     public boolean hasCapacityFor(int more, ApplyRules rules, Owner owner) {
         return more <= 0 || counts.admits(owner.user(), more, Limits.LEASES_MAX, rules);
@@ -220,7 +267,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
             Bytes row = LeaseRows.attached(before, latest);
             attachments.put(row, Attachment.ENDED);
             digest.replaced(row, ATTACHED, Optional.empty());
-            if (before >= TTL_LEASE_ID_MIN) remove(before);
+            if (isOfKey(before)) remove(before);
         }
         if (after != 0) {
             Bytes row = LeaseRows.attached(after, latest);
@@ -231,21 +278,13 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
 
     /** Visits the row key of each key attached to a lease, until the visitor returns false. */
     public void visit(LeaseKeyReader inStore, long id, KeyVisitor visitor) {
-        Optional<Bytes> cached =
-                id >= TTL_LEASE_ID_MIN ? ttlKeyCache.get(cacheKey(id)) : Optional.empty();
-        if (cached.isPresent()) {
-            visitor.visit(Bytes.wrap(cached.get().toArray()));
-            return;
-        }
         Bytes from = LeaseRows.attachedBegin(id);
         Bytes to = LeaseRows.attachedEnd(id);
-        NavigableMap<Bytes, Attachment> rows = new TreeMap<>(attachments.subMap(from, to));
-        if (id >= TTL_LEASE_ID_MIN) {
-            Optional<Bytes> only =
-                    rows.isEmpty() ? inStore.singleKey(id) : Optional.of(rows.firstKey());
-            only.map(LeaseRows::latest).ifPresent(visitor::visit);
+        if (isOfKey(id)) {
+            onlyKey(inStore, id, attachments.subMap(from, to)).ifPresent(visitor::visit);
             return;
         }
+        NavigableMap<Bytes, Attachment> rows = new TreeMap<>(attachments.subMap(from, to));
         try (var stored = inStore.of(id, empty, cost)) {
             Optional<Bytes> next = next(stored);
             while (next.isPresent() || !rows.isEmpty()) {
@@ -258,6 +297,19 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
                 if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
             }
         }
+    }
+
+    /** The key of a TTL lease. The batch comes first, as an ended lease may have had this id. */
+    private Optional<Bytes> onlyKey(
+            LeaseKeyReader inStore, long id, Map<Bytes, Attachment> inBatch) {
+        for (var row : inBatch.entrySet()) {
+            if (row.getValue() == Attachment.MADE)
+                return Optional.of(LeaseRows.latest(row.getKey()));
+        }
+        return ttlKeyCache
+                .get(cacheKey(id))
+                .map(cached -> Bytes.wrap(cached.toArray()))
+                .or(() -> inStore.singleKey(id).map(LeaseRows::latest));
     }
 
     /** The cache key of a lease. The id is scrambled, because consecutive ids hash poorly. */

@@ -46,6 +46,11 @@ public final class RevisionJumps {
         return RowLayout.longMap(all);
     }
 
+    /** Encodes one range of skipped revisions, for a history that has no other. */
+    public static Bytes encodeOnly(long last, long first) {
+        return new RevisionJumps(new TreeMap<>()).encodeWith(last, first);
+    }
+
     /** The given revision, or if it was skipped, the first one after the skipped range. */
     public long readableFrom(long revision) {
         Map.Entry<Long, Long> jump = jumps.lowerEntry(revision);

@@ -27,6 +27,10 @@ public final class UserCounts {
         return admits(total, of(user), more, limit, reserve);
     }
 
+    int total() {
+        return total;
+    }
+
     int of(long user) {
         return byUser.getOrDefault(user, 0);
     }

@@ -1,0 +1,244 @@
+package io.quorate.api.grpc;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.api.group.ReadLevel;
+import io.quorate.api.group.ViewReads;
+import io.quorate.auth.Permit;
+import io.quorate.auth.ReadGuard;
+import io.quorate.call.FailureCallback;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceDump;
+import io.quorate.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.access.Access;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.LoadStep;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.RequiredPermissions;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.table.LoadProgress;
+import io.quorate.core.state.table.LoadTable;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Payloads;
+import io.quorate.transport.Responses;
+import io.quorate.v1.DumpKeysRequest;
+import io.quorate.v1.DumpKeysResponse;
+import io.quorate.v1.DumpLeasesRequest;
+import io.quorate.v1.DumpLeasesResponse;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.LoadRequest;
+import io.quorate.v1.LoadResponse;
+import io.quorate.v1.LoadingGrpc;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SavedLease;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+
+/** Copies a keyspace out and in, with its revisions and leases. */
+record LoadingService(GroupContext group, IntSupplier clusterVersion)
+        implements LoadingGrpc.AsyncService {
+
+    /** The most bytes of a request that one command takes, unless its first item has more. */
+    private static final int STEP_BYTES_MAX = 1 << 20;
+
+    private static final Version REMOVED = new Version(Bytes.EMPTY, 0, 0, 0, 0);
+
+    /** Reads a view of a keyspace on the read pool. */
+    private interface Dump<T> {
+        T read(ResponseHeader header, KeyValueView view, int keyspace);
+    }
+
+    @Override
+    public void dumpKeys(DumpKeysRequest request, StreamObserver<DumpKeysResponse> responses) {
+        long wanted = request.getRevision();
+        if (wanted < 0) throw GrpcErrors.invalid("the revision is over 2^63");
+        Bytes after = Requests.bytes(request.getAfter());
+        Requests.check(Limits.whyInvalidBound(after));
+        Dump<DumpKeysResponse> page =
+                (header, view, keyspace) -> {
+                    Optional<LoadProgress> load = LoadTable.loading(view.store());
+                    long at = wanted == 0 || load.isPresent() ? view.revision() : wanted;
+                    long shown = load.map(its -> its.last().revision()).orElse(at);
+                    return KeyspaceDump.keys(view, keyspace, at, after)
+                            .setHeader(header.toBuilder().setRevision(shown))
+                            .build();
+                };
+        dump(request.getContext(), wanted, responses, page);
+    }
+
+    @Override
+    public void dumpLeases(
+            DumpLeasesRequest request, StreamObserver<DumpLeasesResponse> responses) {
+        Dump<DumpLeasesResponse> all =
+                (header, view, keyspace) ->
+                        DumpLeasesResponse.newBuilder()
+                                .setHeader(header)
+                                .addAllLeases(KeyspaceDump.leases(view, keyspace))
+                                .build();
+        dump(request.getContext(), 0, responses, all);
+    }
+
+    private <T> void dump(
+            RequestContext context, long revision, StreamObserver<T> responses, Dump<T> dump) {
+        ViewReads reads = group.reads();
+        FailureCallback caller = group.names().failureCallback(responses);
+        ViewReads.ViewReader reader =
+                (header, view, keyspace) ->
+                        reads.onPool(
+                                view,
+                                caller,
+                                its -> dump.read(header, its, keyspace),
+                                response -> Responses.send(responses, response));
+        var guard = new DumpGuard(this, Permit.ofCall(), revision);
+        reads.begin(ReadLevel.LINEARIZABLE, context.getKeyspace(), guard, caller, reader);
+    }
+
+    /** Admits a dump at a revision that can be read, or at 0, or of a loading keyspace. */
+    private record DumpGuard(LoadingService service, Permit permit, long revision)
+            implements ReadGuard {
+
+        @Override
+        public Access authorize(KeyValueMachine state, int keyspace) {
+            return permit.authorize(state, user -> RequiredPermissions.mayDump(keyspace, user));
+        }
+
+        @Override
+        public Optional<KeySpan> keys(int keyspace) {
+            return revision == 0 ? Optional.of(KeySpan.ofKeyspace(keyspace)) : Optional.empty();
+        }
+
+        @Override
+        public boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
+            if (!allows(state, keyspace, caller)) return false;
+            Optional<String> tooOld = service.whyTooOld();
+            long first = Math.max(state.compactedRevision(), state.jumps().readableFrom(revision));
+            if (tooOld.isPresent()) caller.refused(GrpcErrors.invalid(tooOld.get()));
+            else if (revision == 0 || state.loading().isPresent()) return true;
+            else if (revision > state.revision())
+                caller.failed(new Failure.FutureRevision(revision, state.revision()));
+            else if (revision < first) caller.failed(new Failure.Compacted(revision, first));
+            else return true;
+            return false;
+        }
+    }
+
+    private Optional<String> whyTooOld() {
+        int needed = ClusterVersion.WITH_TENANTS;
+        return clusterVersion.getAsInt() < needed
+                ? Optional.of(ClusterVersion.neededFor("copying a keyspace", needed))
+                : Optional.empty();
+    }
+
+    @Override
+    public void load(LoadRequest request, StreamObserver<LoadResponse> responses) {
+        Permit permit = Permit.ofCall();
+        IntConsumer submit =
+                keyspace -> {
+                    Requests.check(whyTooOld());
+                    var command =
+                            new Command.Load(
+                                    keyspace,
+                                    request.getSource(),
+                                    request.getBaseRevision(),
+                                    step(request));
+                    group.writes().command(permit, command, responses, this::loaded);
+                };
+        group.names().resolve(request.getContext().getKeyspace(), responses, submit);
+    }
+
+    private static LoadStep step(LoadRequest request) {
+        return switch (request.getStepCase()) {
+            case BEGIN -> new LoadStep.Begin();
+            case KEYS ->
+                    new LoadStep.BaseKeys(
+                            fitting(request.getKeys().getKvsList(), LoadingService::key));
+            case EVENTS ->
+                    new LoadStep.Events(
+                            fitting(request.getEvents().getEventsList(), LoadingService::event));
+            case LEASES ->
+                    new LoadStep.Leases(
+                            fitting(request.getLeases().getLeasesList(), LoadingService::lease));
+            case FINISH -> new LoadStep.Finish(request.getFinish().getRevision());
+            case STEP_NOT_SET -> throw GrpcErrors.invalid("the request has no step");
+        };
+    }
+
+    /** Converts as many items as fit in one command, from the first on. */
+    private static <W extends MessageLite, T> List<T> fitting(
+            List<W> items, Function<W, T> convert) {
+        List<T> taken = new ArrayList<>();
+        long bytes = 0;
+        for (W item : items) {
+            bytes += item.getSerializedSize();
+            if (taken.size() == Limits.ENTRY_KEYS_MAX
+                    || (bytes > STEP_BYTES_MAX && !taken.isEmpty())) break;
+            taken.add(convert.apply(item));
+        }
+        return taken;
+    }
+
+    private static KeyVersion key(KeyValue kv) {
+        Version version =
+                kv.getVersion() == 0
+                        ? REMOVED
+                        : new Version(
+                                Payloads.fromWire(kv.getValue()),
+                                kv.getModRevision(),
+                                kv.getCreateRevision(),
+                                kv.getVersion(),
+                                kv.getLease());
+        return new KeyVersion(Payloads.fromWire(kv.getKey()), version);
+    }
+
+    private static LoadStep.Event event(LoadRequest.Event event) {
+        KeyValue kv = event.getKv();
+        Optional<Bytes> value =
+                kv.getVersion() == 0
+                        ? Optional.empty()
+                        : Optional.of(Payloads.fromWire(kv.getValue()));
+        return new LoadStep.Event(
+                kv.getModRevision(),
+                event.getPosition(),
+                Payloads.fromWire(kv.getKey()),
+                value,
+                kv.getLease());
+    }
+
+    private static LoadStep.SavedLease lease(SavedLease lease) {
+        return new LoadStep.SavedLease(lease.getId(), Requests.nanos(lease.getTtlMs()));
+    }
+
+    private LoadResponse loaded(Outcome outcome, ReplicaPosition position) {
+        if (!(outcome instanceof Outcome.Loaded(int done)))
+            throw new InvariantViolation("a step of a load came out as " + outcome);
+        return LoadResponse.newBuilder()
+                .setHeader(group.headers().ofChange(position))
+                .setDone(done)
+                .build();
+    }
+
+    static io.quorate.v1.LoadProgress toWire(LoadProgress load) {
+        return io.quorate.v1.LoadProgress.newBuilder()
+                .setSource(load.source())
+                .setBaseRevision(load.base())
+                .setRevision(load.last().revision())
+                .build();
+    }
+}

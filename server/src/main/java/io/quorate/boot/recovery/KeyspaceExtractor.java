@@ -1,0 +1,143 @@
+package io.quorate.boot.recovery;
+
+import io.quorate.adapter.file.FileStateDisk;
+import io.quorate.adapter.rocks.RocksLimits;
+import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.call.KeyspaceDump;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
+
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Writes one keyspace of a whole backup to a file of its own, for {@code kvd extract-keyspace}. It
+ * unpacks group 1, which lists the keyspaces, and then the keyspace's group.
+ */
+public final class KeyspaceExtractor {
+
+    private final BackupReader backup;
+    private final String name;
+
+    /** The temporary directory for the states and the unfinished file. */
+    private final Path scratch;
+
+    private KeyspaceExtractor(BackupReader backup, String name, Path scratch) {
+        this.backup = backup;
+        this.name = name;
+        this.scratch = scratch;
+    }
+
+    /** Extracts a keyspace. {@code file} must be missing or empty, and stays so after a failure. */
+    public static void run(Path backup, String keyspace, Path file) throws StartupException {
+        try (BackupReader reader = BackupReader.open(backup)) {
+            if (Files.exists(file) && (!Files.isRegularFile(file) || Files.size(file) > 0))
+                throw new StartupException(file + " already exists: name another file");
+            Path parent = file.toAbsolutePath().getParent();
+            if (!Files.isDirectory(parent)) throw new StartupException(parent + " is no directory");
+            Path scratch = Files.createTempDirectory(parent, ".extract-");
+            var onSignal = new Thread(() -> remove(scratch), "remove");
+            Runtime.getRuntime().addShutdownHook(onSignal);
+            try {
+                Path written = new KeyspaceExtractor(reader, keyspace, scratch).extract();
+                Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                remove(scratch);
+                Runtime.getRuntime().removeShutdownHook(onSignal);
+            }
+        } catch (BackupReader.InvalidBackupException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        } catch (IOException failed) {
+            throw new StartupException("cannot extract from " + backup + ": " + failed, failed);
+        }
+    }
+
+    private static void remove(Path directory) {
+        try (Stream<Path> found = Files.walk(directory)) {
+            for (Path one : found.sorted(Comparator.reverseOrder()).toList())
+                Files.deleteIfExists(one);
+        } catch (IOException | UncheckedIOException failed) {
+            LoggerFactory.getLogger(KeyspaceExtractor.class)
+                    .warn("cannot remove {}: {}", directory, failed.toString());
+        }
+    }
+
+    private Path extract() throws IOException, StartupException {
+        Directory directory;
+        try (StateDirectories states = open("first")) {
+            backup.installPart(states, backup.first());
+            var first = new KeyValueMachine(states.live(), 0);
+            if (first.directory().named(name).isEmpty()) return write(first);
+            directory = first.directory();
+        }
+        remove(scratch.resolve("first"));
+        try (StateDirectories states = open("own")) {
+            backup.installPart(states, partOf(directory));
+            return write(new KeyValueMachine(states.live(), 0));
+        }
+    }
+
+    private StateDirectories open(String directory) throws IOException {
+        Path root = scratch.resolve(directory);
+        var stores = new RocksStores(root, RocksLimits.DEFAULT);
+        return StateDirectories.open(FileStateDisk.open(root), stores, StateKind.KEY_VALUE);
+    }
+
+    /** Reads up to the keyspace's part of the backup. */
+    private Manifest partOf(Directory directory) throws IOException, StartupException {
+        List<KeyspaceLocation> locations = directory.locations();
+        KeyspaceLocation wanted = directory.named(name).orElseThrow();
+        if (wanted.ring().isPresent())
+            throw new StartupException(
+                    "'"
+                            + name
+                            + "' is a quorum keyspace, which has no revisions: restore the"
+                            + " backup as a cluster of its own with --restore-from, and copy the"
+                            + " keys with kvctl export and kvctl import");
+        backup.requireAllGroups(locations);
+        for (int before = locations.indexOf(wanted); before > 0; before--) {
+            Optional<Manifest> other = backup.next();
+            if (other.isPresent()) backup.skipPart(other.get());
+        }
+        return backup.next().orElseThrow(this::missing);
+    }
+
+    private StartupException missing() {
+        return new StartupException("the backup has no keyspace '" + name + "'");
+    }
+
+    private Path write(KeyValueMachine state) throws IOException, StartupException {
+        Keyspace keyspace = state.keyspaces().named(name).orElseThrow(this::missing);
+        if (state.loading().isPresent())
+            throw new StartupException(
+                    "keyspace '"
+                            + name
+                            + "' was loading when the backup was taken: use another backup");
+        Path file = Files.createTempFile(scratch, "keyspace", "");
+        try (KeyValueView view = state.view();
+                var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            KeyspaceDump.save(view, keyspace, Channels.newOutputStream(channel));
+            channel.force(true);
+        }
+        return file;
+    }
+}
