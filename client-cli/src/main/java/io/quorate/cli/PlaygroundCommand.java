@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.cli.base.DistributionPrograms;
 import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.output.ExitCode;
 
@@ -37,9 +38,6 @@ import java.util.List;
         })
 final class PlaygroundCommand extends KvctlCommand {
 
-    /** The system property in which the launcher passes the distribution's directory. */
-    private static final String HOME_PROPERTY = "quorate.home";
-
     /**
      * How long playground.sh may take to exit after Ctrl-C. The script itself waits 15 seconds for
      * the nodes to stop before it kills them.
@@ -50,7 +48,7 @@ final class PlaygroundCommand extends KvctlCommand {
 
     @Override
     public Integer call() throws IOException {
-        Path script = Path.of(System.getProperty(HOME_PROPERTY, "."), "bin", "playground.sh");
+        Path script = DistributionPrograms.path("playground.sh");
         if (!Files.isExecutable(script)) {
             printNote(script + " does not exist. In a source tree, run deploy/playground.sh.");
             return ExitCode.NOT_FOUND_OR_REFUSED;

@@ -64,6 +64,8 @@ final class UnusedOptionsTest {
         example("keyspace list", "");
         example("keyspace recover", "x");
         example("keyspace repair", "x");
+        example("keyspace restore", "FILE");
+        example("keyspace save", "x FILE");
         example("keyspace rebalance", "");
         example("transactions list", "");
         example("standby status", "");
@@ -116,6 +118,7 @@ final class UnusedOptionsTest {
         example("user passwd", "a --no-password");
         example("user sign-out", "a");
         example("user grant-role", "a r");
+        example("user set-home", "a k");
         example("user revoke-role", "a r");
         example("user create-key", "a k");
         example("user delete-key", "a k");

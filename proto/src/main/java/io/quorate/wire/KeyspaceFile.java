@@ -10,6 +10,7 @@ import io.quorate.v1.Keyspace;
 import io.quorate.v1.LoadRequest;
 import io.quorate.v1.SavedLease;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +23,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The file of one keyspace, specified in {@code docs/operators/snapshots.md}: its keys at one
@@ -57,6 +57,14 @@ public final class KeyspaceFile {
     /** Whether a path is a regular file that begins like the file of a keyspace. */
     public static boolean isOne(Path path) throws IOException {
         return beginsWith(path, MAGIC);
+    }
+
+    /** The same for a stream, which keeps its position. */
+    public static boolean isOne(BufferedInputStream in) throws IOException {
+        in.mark(MAGIC.length);
+        byte[] first = in.readNBytes(MAGIC.length);
+        in.reset();
+        return Arrays.equals(first, MAGIC);
     }
 
     /** Whether a path is the backup of a whole cluster, as a file or as a directory. */
@@ -210,12 +218,7 @@ public final class KeyspaceFile {
 
         /** Reads and checks all that is left. */
         public Summary check() throws IOException {
-            return check(page -> {});
-        }
-
-        /** Reads and checks all that is left, and shows each page to {@code pages}. */
-        public Summary check(Consumer<Page> pages) throws IOException {
-            while (summary.isEmpty()) next().ifPresent(pages);
+            while (summary.isEmpty()) next();
             return summary.get();
         }
 

@@ -1,6 +1,7 @@
 package io.quorate.api;
 
 import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -16,13 +17,18 @@ import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.CallAuthorizer;
 import io.quorate.auth.CallAuthorizer.Verdict;
 import io.quorate.auth.RightsSync;
+import io.quorate.auth.SelectedKeyspace;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.AccessErrors;
+import io.quorate.call.CallListener.Shape;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.memory.CallMeter;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.GroupId;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.WatchRequest;
+import io.quorate.wire.KeyspaceHeader;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -52,7 +58,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
     /** The gRPC handler that dispatches all calls of one method at one port. */
     public <Q, A> ServerCallHandler<Q, A> handler(Port port, MethodDescriptor<Q, A> method) {
-        MethodSpec<Q> spec = MethodSpecs.of(method);
+        return handler(port, MethodSpecs.of(method));
+    }
+
+    public <Q, A> ServerCallHandler<Q, A> handler(Port port, MethodSpec<Q> spec) {
         return (call, headers) -> {
             CallAuthorizer authorizer;
             try {
@@ -63,12 +72,55 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             } catch (StatusRuntimeException refusal) {
                 return Responses.refuse(call, refusal);
             }
-            return authorizer.audit(
-                    call,
-                    headers,
+            var selection = new Selection(spec, port, headers);
+            ServerCallHandler<Q, A> dispatch =
                     (audited, _) ->
-                            new Dispatch<>(port, spec, authorizer, audited, headers).start());
+                            new Dispatch<>(port, spec, authorizer, selection, audited, headers)
+                                    .start();
+            return spec.is(MethodSpec.Trait.OF_ETCD)
+                    ? dispatch.startCall(call, headers)
+                    : selection.filling(authorizer.audit(call, headers, dispatch));
         };
+    }
+
+    /** The keyspace that a call's header or its user's home selects. */
+    private final class Selection {
+
+        private final boolean isPossible;
+
+        /** The header's keyspace from the start, and a home once the caller is known. */
+        private Optional<String> name;
+
+        /** Whether the Java client takes the keyspace for one of group 1, and would not follow. */
+        private boolean isMisrouted;
+
+        /** Whether a request of such a client has relied on the selection. */
+        private boolean missesHome;
+
+        Selection(MethodSpec<?> spec, Port port, Metadata headers) {
+            boolean applies = port != Port.PEERS && spec.is(MethodSpec.Trait.IN_KEYSPACE);
+            name =
+                    applies
+                            ? Optional.ofNullable(headers.get(KeyspaceHeader.KEY))
+                            : Optional.empty();
+            isPossible = applies && (name.isPresent() || access.hasHomes());
+        }
+
+        /** Names the keyspace in the requests, before the audit log and the checks see them. */
+        <Q> ServerCall.Listener<Q> filling(ServerCall.Listener<Q> next) {
+            if (!isPossible) return next;
+            return new SimpleForwardingServerCallListener<>(next) {
+                @Override
+                public void onMessage(Q request) {
+                    Q filled =
+                            name.filter(its -> !its.equals(Keyspaces.DEFAULT_NAME))
+                                    .map(its -> KeyspaceFiller.fill(request, its))
+                                    .orElse(request);
+                    missesHome = isMisrouted && !filled.equals(request);
+                    super.onMessage(filled);
+                }
+            };
+        }
     }
 
     /**
@@ -82,6 +134,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private final MethodSpec<Q> spec;
         private final MethodType type;
         private final CallAuthorizer authorizer;
+        private final Selection selection;
         private final ServiceCall<Q, A> call;
         private final Metadata headers;
         private final CallMeter meter = CallMeter.ofCall();
@@ -110,12 +163,14 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
                 Port port,
                 MethodSpec<Q> spec,
                 CallAuthorizer authorizer,
+                Selection selection,
                 ServerCall<Q, A> call,
                 Metadata headers) {
             this.port = port;
             this.spec = spec;
             this.type = spec.method().getType();
             this.authorizer = authorizer;
+            this.selection = selection;
             this.call = new ServiceCall<>(call, authorizer.permit().addTo(Context.current()));
             this.headers = headers;
         }
@@ -132,6 +187,33 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void begin() {
+            if (selection.isPossible) {
+                isWaiting = true;
+                authorizer
+                        .selector()
+                        .select(
+                                selection.name,
+                                this::refuse,
+                                found -> resume(() -> selected(found)));
+            } else {
+                selected(Optional.empty());
+            }
+        }
+
+        private void selected(Optional<SelectedKeyspace> keyspace) {
+            selection.name = keyspace.map(SelectedKeyspace::name);
+            GroupId group = keyspace.map(SelectedKeyspace::group).orElse(authorizer.group());
+            if (!Router.isRoutedByClient(headers)) authorizer.setGroup(group);
+            keyspace.filter(
+                            its ->
+                                    !its.isDefault()
+                                            && port == Port.CLIENTS
+                                            && its.group().equals(authorizer.group()))
+                    .ifPresent(
+                            its ->
+                                    meter.countFor(
+                                            its.name(), access.calls(), Shape.of(spec.method())));
+            selection.isMisrouted = authorizer.group().isFirst() && !group.isFirst();
             authorize(Optional.empty(), this::read);
         }
 
@@ -140,6 +222,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             // apply. An etcd call starts under those limits if this node lags and does not know the
             // caller's credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
+            meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
             // Ask for two requests, so the service can reject a unary call that sends a second.
             if (type.clientSendsOneMessage()) call.request(2);
@@ -148,7 +231,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private boolean mayGoToLeader() {
-            return port == Port.CLIENTS
+            return port != Port.PEERS
                     && router.forwarder(spec, authorizer.group(), headers).isPresent();
         }
 
@@ -159,8 +242,12 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         private void route(Q request) {
             if (isHalfClosed) return;
+            if (selection.missesHome) {
+                refuse(KeyspaceErrors.nameHome(selection.name.orElseThrow()));
+                return;
+            }
             Target target =
-                    port == Port.CLIENTS && !authorizer.isBound()
+                    port != Port.PEERS && !authorizer.isBound()
                             ? Router.targetOf(spec, request, headers)
                             : Target.NONE;
             if (router.isUnknown(target)) catchUp(0, _ -> admit(request, target));
@@ -168,7 +255,8 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void admit(Q request, Target target) {
-            router.locate(target).ifPresent(authorizer::setGroup);
+            if (!target.keyspaces().isEmpty())
+                authorizer.setGroup(router.locate(target).orElse(GroupId.FIRST));
             authorize(Optional.of(request), () -> limit(request));
         }
 
@@ -213,6 +301,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /** Counts a request toward its user's limits. Returns the refusal if one is reached. */
         private Optional<StatusRuntimeException> chargeUser(Q request) {
+            if (spec.is(MethodSpec.Trait.OF_ETCD)) return Optional.empty();
             return call.usage(() -> authorizer.openUsage(call))
                     .flatMap(usage -> usage.admit(request, spec.cost(), meter));
         }
@@ -265,7 +354,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /** Forwards a client's call if another member must serve it. Never forwards a peer's. */
         private Optional<ServerCall.Listener<Q>> forward(Optional<Q> request) {
-            if (port == Port.CLIENTS)
+            if (port != Port.PEERS)
                 return router.forward(spec, authorizer.group(), call, headers, request);
             router.requireReplica(spec, authorizer.group());
             return Optional.empty();
@@ -302,7 +391,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
          */
         private void refuse(StatusRuntimeException why) {
             if (isOver) return;
-            if (authorizer.isBound() && !type.clientSendsOneMessage()) {
+            if (authorizer.isBound()
+                    && !type.clientSendsOneMessage()
+                    && !spec.is(MethodSpec.Trait.OF_ETCD)) {
                 if (!isHalfClosed) call.refuseAtEnd(why);
                 halfClose();
             } else {

@@ -7,7 +7,15 @@ import io.quorate.auth.RequestPermissions;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.v1.AccessOptions;
 import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.ClientsGrpc;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LoadingGrpc;
+import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.WatchGrpc;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -32,11 +40,32 @@ public record MethodSpec<Q>(
         Set<Trait> traits,
         RequestCost.Kind cost) {
 
+    private static final Set<String> IN_KEYSPACE =
+            Set.of(
+                    KvGrpc.SERVICE_NAME,
+                    WatchGrpc.SERVICE_NAME,
+                    LeasesGrpc.SERVICE_NAME,
+                    ClientsGrpc.SERVICE_NAME,
+                    HistoryGrpc.SERVICE_NAME,
+                    LocksGrpc.SERVICE_NAME,
+                    ElectionsGrpc.SERVICE_NAME,
+                    LoadingGrpc.SERVICE_NAME);
+
     public enum Trait {
         /** Only the leader serves the method, so followers forward its calls. */
         AT_LEADER,
         /** The method is about the member's own replica, so no other member can stand in. */
         OF_MEMBER,
+        /**
+         * The method works in one keyspace or its group, which a header or the user's home may
+         * select.
+         */
+        IN_KEYSPACE,
+        /**
+         * The method is etcd's, and is only forwarded. The replica that serves it audits and limits
+         * it.
+         */
+        OF_ETCD,
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
         /** The method changes no data. If its response is dropped, the call fails as "not done". */
@@ -81,7 +110,20 @@ public record MethodSpec<Q>(
                 policyOf(method),
                 (_, _) -> false,
                 Optional.empty(),
-                EnumSet.noneOf(Trait.class),
+                IN_KEYSPACE.contains(method.getServiceName())
+                        ? EnumSet.of(Trait.IN_KEYSPACE)
+                        : EnumSet.noneOf(Trait.class),
+                RequestCost.Kind.ORDINARY);
+    }
+
+    /** The spec by which a call of etcd's API is forwarded to a replica of its keyspace. */
+    public static <Q> MethodSpec<Q> ofEtcd(MethodDescriptor<Q, ?> method) {
+        return new MethodSpec<>(
+                method,
+                AccessPolicy.ACCESS_SIGNED_IN,
+                (_, _) -> false,
+                Optional.empty(),
+                EnumSet.of(Trait.OF_ETCD, Trait.IN_KEYSPACE),
                 RequestCost.Kind.ORDINARY);
     }
 
@@ -104,7 +146,7 @@ public record MethodSpec<Q>(
         return traits.contains(trait);
     }
 
-    MethodSpec<Q> with(Trait trait) {
+    public MethodSpec<Q> with(Trait trait) {
         Set<Trait> more = EnumSet.of(trait);
         more.addAll(traits);
         return new MethodSpec<>(method, policy, permissions, target, more, cost);

@@ -196,6 +196,7 @@ public final class MethodSpecs {
                             .requires((user, its) -> user.isRootOr(its.getName())),
                     leader(UsersGrpc.getGrantRoleMethod()),
                     leader(UsersGrpc.getRevokeRoleMethod()),
+                    leader(UsersGrpc.getSetHomeMethod()),
                     leader(UsersGrpc.getCreateKeyMethod()),
                     leader(UsersGrpc.getDeleteKeyMethod()),
                     leader(UsersGrpc.getRevokeCertificateMethod()),

@@ -23,6 +23,7 @@ import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RequestContext;
 import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.GroupHeader;
+import io.quorate.wire.KeyspaceHeader;
 import io.quorate.wire.RedirectHeader;
 
 import java.util.Comparator;
@@ -30,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -107,6 +109,13 @@ public final class Router {
 
     private static boolean namesGroup(Metadata headers) {
         return headers.containsKey(GroupHeader.KEY) && !isAuto(headers);
+    }
+
+    /** Whether the client chooses the group itself, as the Java client does. */
+    static boolean isRoutedByClient(Metadata headers) {
+        return namesGroup(headers)
+                || RedirectHeader.isIn(headers)
+                || (headers.containsKey(ClusterHeader.KEY) && !isAuto(headers));
     }
 
     private static boolean isAuto(Metadata headers) {
@@ -223,7 +232,10 @@ public final class Router {
             var redirect = replicas.redirect(placed, isForAnyReplica, ofGroup);
             if (redirect.isPresent()) throw redirect.get();
         }
-        return replicas.forward(call, isRead, placed, ofGroup);
+        var passed = new Metadata();
+        if (spec.is(MethodSpec.Trait.OF_ETCD))
+            passed.merge(headers, Set.of(KeyspaceHeader.KEY, ReplicaForwarder.NEEDS_LEADER));
+        return replicas.forward(call, passed, isRead, placed, ofGroup);
     }
 
     /** Throws a gRPC error if a peer's call is for a placed group that this node does not serve. */
@@ -241,11 +253,26 @@ public final class Router {
         if (id.isFirst()) return Optional.empty();
         Group group = groups.get(id);
         if (group != null
+                && !spec.is(MethodSpec.Trait.OF_ETCD)
                 && (group.calls().serves().getAsBoolean() || spec.is(MethodSpec.Trait.OF_MEMBER)))
             return Optional.empty();
         return MethodSpecs.isOfGrpc(spec.method())
                 ? Optional.empty()
                 : directory.get().replicasOf(id);
+    }
+
+    /** Whether calls for a group that this node does not serve can go to other nodes. */
+    public boolean isPlaced(GroupId group) {
+        return directory.get().replicasOf(group).isPresent();
+    }
+
+    /** Whether a placed group has a leader, by the reports of its nodes. */
+    public boolean hasLeaderElsewhere(GroupId group) {
+        return directory
+                .get()
+                .replicasOf(group)
+                .flatMap(set -> replicas.leader(group, set))
+                .isPresent();
     }
 
     /** This node's handler of a method in a group. Throws a gRPC error if there is none. */

@@ -11,6 +11,7 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
+import io.quorate.core.access.User;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
@@ -45,7 +46,9 @@ public final class AccessControl {
 
     public enum Port {
         CLIENTS,
-        PEERS
+        PEERS,
+        /** The calls that this node makes for a call of etcd's API that a member has forwarded. */
+        FORWARDED_ETCD
     }
 
     /** A stream that is authorized again while it stays open. */
@@ -155,6 +158,19 @@ public final class AccessControl {
                         .known(authorization, RemoteEnd.of(call))
                         .filter(authenticator::isSignedIn)
                         .isEmpty();
+    }
+
+    public CallListener calls() {
+        return calls;
+    }
+
+    public boolean hasHomes() {
+        return authenticator.hasHomes();
+    }
+
+    /** The user of a credential that needs no verification any more; empty if there is none. */
+    public Optional<User> user(Optional<String> authorization, RemoteEnd remote) {
+        return authenticator.known(authorization, remote).flatMap(authenticator::user);
     }
 
     /** Verifies a token that is new to this node, and caches it for {@link #isUnauthenticated}. */

@@ -26,6 +26,7 @@ final class Authenticator {
     private final Tokens tokens;
 
     private Accounts indexed = Accounts.NONE;
+    private boolean hasHomes;
     private final Map<String, User> byName = new HashMap<>();
     private final Map<String, User> byApiKey = new HashMap<>();
 
@@ -127,8 +128,10 @@ final class Authenticator {
                 index();
                 boolean isRevoked =
                         !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
-                Caller named = user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS);
-                yield isRevoked ? Optional.empty() : Optional.of(named);
+                Optional<Caller> named = user.map(byName::get).map(User::caller);
+                // A tenant with a wrong certificate must not fall into the default keyspace.
+                if (isRevoked || (named.isEmpty() && hasHomes)) yield Optional.empty();
+                yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }
         };
     }
@@ -144,10 +147,21 @@ final class Authenticator {
                         == Access.ALLOWED;
     }
 
+    /** The user whom a credential names, even if it was signed out since. */
+    Optional<User> user(Credential credential) {
+        return caller(credential).map(its -> known.first().users().get(its.user()));
+    }
+
+    boolean hasHomes() {
+        index();
+        return hasHomes;
+    }
+
     @SuppressWarnings("ReferenceEquality") // Each change of the accounts makes a new instance.
     private void index() {
         if (indexed == known.first()) return;
         indexed = known.first();
+        hasHomes = indexed.hasHomes();
         byName.clear();
         byApiKey.clear();
         usedApiKeys.clear();

@@ -48,11 +48,13 @@ final class CallAuditor implements AuditedCall.Origin {
                     ACCESS_ROOT,
                     ACCESS_ROOT_OR_SELF,
                     ACCESS_OPERATE,
+                    ACCESS_OPERATE_OR_OWN,
                     ACCESS_RECOVER,
                     ACCESS_BACKUP ->
                     true;
             case ACCESS_SIGNED_IN,
                     ACCESS_SIGNED_IN_OR_NODE,
+                    ACCESS_IN_GROUP,
                     ACCESS_KEYS,
                     ACCESS_LEASE,
                     ACCESS_OBSERVE,

@@ -105,7 +105,7 @@ public final class CallAuthorizer {
 
     /** Reads the call's credential if that needs no waiting. If not, call {@link #authenticate}. */
     public boolean authenticateAtOnce(Metadata headers) {
-        if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) return true;
+        if (port != Port.CLIENTS || policy == AccessPolicy.ACCESS_OPEN) return true;
         if (areUsersOn() || mayMissUsers(headers)) return false;
         credential = Authenticator.certificate(remote);
         return true;
@@ -136,6 +136,12 @@ public final class CallAuthorizer {
                 };
         if (areUsersOn()) read.run();
         else node.sync().catchUp(_ -> read.run());
+    }
+
+    /** Finds the keyspace that this call means. Call it once the credential has been read. */
+    public KeyspaceSelector selector() {
+        boolean isBelieved = port == Port.CLIENTS || node.isMember(remote);
+        return new KeyspaceSelector(node, isBelieved ? credential : new Credential.Invalid());
     }
 
     /** Begins to count the call toward its user's limits; empty if no limits apply. */
@@ -190,7 +196,7 @@ public final class CallAuthorizer {
 
     /** The node that has made or forwarded the call; empty if a client has called directly. */
     String viaNode() {
-        boolean isOfNode = port == Port.PEERS || permit.caller().isEmpty();
+        boolean isOfNode = port != Port.CLIENTS || permit.caller().isEmpty();
         return isOfNode ? remote.node().orElseGet(remote::ipAddress) : "";
     }
 
@@ -208,7 +214,7 @@ public final class CallAuthorizer {
 
     /** The caller, if per-user limits apply to it. Root and calls on the peer port are exempt. */
     private Optional<Caller> limitedCaller() {
-        if (port != Port.CLIENTS || !isIdentified) return Optional.empty();
+        if (port == Port.PEERS || !isIdentified) return Optional.empty();
         Predicate<Privileges> isRoot = user -> user.has(Right.ROOT);
         return permit.caller().filter(its -> accounts().authorize(its, isRoot) != Access.ALLOWED);
     }
@@ -228,7 +234,7 @@ public final class CallAuthorizer {
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
         authorizedVersion = accounts().version();
-        boolean isOfPeer = port == Port.PEERS;
+        boolean isOfPeer = port != Port.CLIENTS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
@@ -242,6 +248,7 @@ public final class CallAuthorizer {
         if (isOfPeer && !node.isMember(remote))
             return new Verdict.Refused(AccessErrors.notMember());
         if (isOfPeer && !isForwarded) return ofNode();
+        KnownRights known = node.rights();
         return switch (policy) {
             case ACCESS_OPEN -> group().isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);
             case ACCESS_FIRST_USER ->
@@ -256,7 +263,15 @@ public final class CallAuthorizer {
             case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
                     request.map(its -> ofRequest(its, permissions))
                             .orElseGet(() -> ofUser(RequiredPermissions::isSignedIn));
-            case ACCESS_LEASE -> ofUser(user -> user.has(Right.LEASE));
+            case ACCESS_IN_GROUP ->
+                    ofUser(
+                            user ->
+                                    RequiredPermissions.isSignedIn(user)
+                                            && known.sharesGroup(user, group()));
+            case ACCESS_LEASE ->
+                    ofUser(user -> user.has(Right.LEASE) && known.sharesGroup(user, group()));
+            case ACCESS_OPERATE_OR_OWN ->
+                    ofUser(user -> user.has(Right.OPERATE) || known.ownsGroup(user, group()));
             case ACCESS_OBSERVE -> ofUser(user -> user.has(Right.OBSERVE));
             case ACCESS_OPERATE, ACCESS_RECOVER -> ofUser(user -> user.has(Right.OPERATE));
             case ACCESS_BACKUP -> ofUser(user -> user.has(Right.BACKUP));

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
  * The header that names the original caller of a forwarded call. It is trusted only from a member.
  * {@code address} is the client's IP address; empty for the member's own call.
  */
-record CallerHeader(Caller caller, String address) {
+public record CallerHeader(Caller caller, String address) {
 
-    static final Metadata.Key<String> KEY =
+    public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-caller", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Pattern FORM =

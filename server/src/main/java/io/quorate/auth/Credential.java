@@ -17,7 +17,10 @@ sealed interface Credential {
     /** A malformed, forged or unknown credential. */
     record Invalid() implements Credential {}
 
-    /** A verified certificate naming a user. If that user is unknown, the caller is anonymous. */
+    /**
+     * A verified certificate naming a user. If that user is unknown, the caller is anonymous,
+     * unless any user has a home.
+     */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
     /**

@@ -10,12 +10,14 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.replica.placement.NodeReports;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
 public final class KnownRights {
 
     /** The id for an unknown keyspace. Only grants for all keyspaces cover it. */
-    private static final int NO_KEYSPACE = -1;
+    static final int NO_KEYSPACE = -1;
 
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
 
@@ -130,6 +132,50 @@ public final class KnownRights {
 
     private Optional<Keyspace> keyspaceOf(GroupId group) {
         return directory.get().find(group).map(KeyspaceLocation::keyspace);
+    }
+
+    /** Finds a keyspace of any group by its name. */
+    public Optional<SelectedKeyspace> select(String name) {
+        return select(its -> its.name().equals(name), table -> table.named(name));
+    }
+
+    Optional<SelectedKeyspace> select(int id) {
+        return select(its -> its.id() == id, table -> table.live(id));
+    }
+
+    /** The newest directory counts. Group 1's state may be older, and list an ended group. */
+    private Optional<SelectedKeyspace> select(
+            Predicate<Keyspace> isIt, Function<KeyspaceTable, Optional<Keyspace>> lookUp) {
+        for (KeyspaceLocation its : directory.get().locations()) {
+            Keyspace found = its.keyspace();
+            if (isIt.test(found))
+                return Optional.of(
+                        new SelectedKeyspace(
+                                found.id(), found.name(), its.group(), its.ring().isPresent()));
+        }
+        return first.flatMap(state -> lookUp.apply(state.keyspaces()))
+                .filter(this::isInFirstGroup)
+                .map(its -> new SelectedKeyspace(its.id(), its.name(), GroupId.FIRST, false));
+    }
+
+    private boolean isInFirstGroup(Keyspace listed) {
+        return first.orElseThrow().directory().named(listed.name()).isEmpty();
+    }
+
+    /**
+     * Whether a user may use what a group's keyspaces share: its leases, registrations and
+     * revisions. In group 1, a user with a home needs a grant for that. Other groups refuse all
+     * calls without one.
+     */
+    boolean sharesGroup(Privileges user, GroupId group) {
+        return !user.user().hasHome()
+                || !group.isFirst()
+                || user.seesAny(id -> select(id).filter(its -> its.group().isFirst()).isPresent());
+    }
+
+    /** Whether a user's home has this group to itself. */
+    boolean ownsGroup(Privileges user, GroupId group) {
+        return keyspaceOf(group).filter(its -> user.owns(its.id())).isPresent();
     }
 
     /** Whether a user may learn that a group or ring exists. */

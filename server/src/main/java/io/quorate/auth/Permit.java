@@ -168,6 +168,7 @@ public final class Permit {
                 user -> {
                     if (user.covers(Right.WRITE, Grant.ALL_KEYSPACES, Bytes.EMPTY, Bytes.EMPTY))
                         return true;
+                    if (known.ownsGroup(user, group)) return true;
                     List<KeySpan> keys = state.keysOfLease(lease, LEASE_KEYS_MAX + 1);
                     return keys.size() <= LEASE_KEYS_MAX
                             && keys.stream().allMatch(key -> mayDelete(user, key));

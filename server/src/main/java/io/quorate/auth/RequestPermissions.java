@@ -122,7 +122,7 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     public boolean mayWriteSomewhere() {
-        return user.has(Right.WRITE);
+        return user.has(Right.WRITE) && known.sharesGroup(user, group);
     }
 
     public boolean sees(String keyspace) {

@@ -6,6 +6,7 @@ import io.quorate.call.CallListener;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** Records client calls, sign-ins and refusals in the metrics. */
 final class CallCounter implements CallListener {
@@ -35,6 +36,20 @@ final class CallCounter implements CallListener {
         }
         if (method.equals("SignIn")) signIns.get(signIn(code)).run();
         else Refusal.ofCode(code).ifPresent(this::refused);
+    }
+
+    @Override
+    public void handledFor(String keyspace, Shape shape, boolean isOk, long nanos) {
+        metrics.keyspaces()
+                .handled(
+                        keyspace,
+                        isOk,
+                        shape == Shape.UNARY ? OptionalLong.of(nanos) : OptionalLong.empty());
+    }
+
+    @Override
+    public void delayedFor(String keyspace) {
+        metrics.keyspaces().delayed(keyspace);
     }
 
     private static SignIn signIn(String code) {

@@ -29,6 +29,7 @@ record NodeConsole(
         Function<PlacementStatus, NodeStats> read =
                 placed ->
                         replicas.nodeStats(
+                                node.metrics().keyspaces(),
                                 swim.status(),
                                 node.reconciler().txns().stats(),
                                 standby.status(),

@@ -28,7 +28,9 @@ import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 
+import java.net.InetSocketAddress;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -125,6 +127,7 @@ record NodeNetwork(
                 new GrpcServers(
                         services,
                         config.addresses().clientListen().toSocketAddress(),
+                        etcdListen(config),
                         config.addresses().peerListen().toSocketAddress(),
                         tls,
                         standby.driver().intercept(reconciler.intercept(loop, peers)),
@@ -136,6 +139,14 @@ record NodeNetwork(
         MetricsWiring.watchUsers(metrics, access, audit);
         return new NodeNetwork(
                 tls, gate, peers, reconciler, standby, health, access, memory, servers);
+    }
+
+    private static Map<String, InetSocketAddress> etcdListen(KvdConfig config) {
+        var ports = new TreeMap<String, InetSocketAddress>();
+        config.addresses()
+                .etcdListen()
+                .forEach((name, at) -> ports.put(name, at.toSocketAddress()));
+        return ports;
     }
 
     private static SortedMap<NodeId, String> movedTo(KvdConfig config) {
@@ -156,6 +167,7 @@ record NodeNetwork(
                 config.node().zone(),
                 config.node().host(),
                 config.node().site(),
-                storage.budgets().capacity());
+                storage.budgets().capacity(),
+                config.addresses().advertisedEtcd());
     }
 }

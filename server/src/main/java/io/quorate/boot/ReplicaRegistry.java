@@ -1,14 +1,19 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.metrics.GroupSample;
+import io.quorate.adapter.metrics.KeyspaceMetrics;
+import io.quorate.adapter.metrics.KeyspaceSample;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.boot.storage.RosterFile;
+import io.quorate.core.access.User;
+import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.planner.DiskUsage;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.placement.PlacementStatus;
@@ -16,12 +21,14 @@ import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -129,7 +136,11 @@ final class ReplicaRegistry {
 
     /** Reads the statistics of all replicas whose keyspaces exist. Call on the event loop. */
     NodeStats nodeStats(
-            SwimStatus liveness, TxnStats txns, StandbyStatus standby, PlacementStatus placement) {
+            KeyspaceMetrics calls,
+            SwimStatus liveness,
+            TxnStats txns,
+            StandbyStatus standby,
+            PlacementStatus placement) {
         var groups = new ArrayList<GroupSample>();
         var rings = new ArrayList<RingSample>();
         groups.add(first().stats(""));
@@ -139,6 +150,35 @@ final class ReplicaRegistry {
             if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
             if (replica instanceof HostedRing ring) rings.add(ring.stats());
         }
-        return new NodeStats(groups, rings, liveness, txns, standby, placement);
+        return new NodeStats(groups, rings, keyspaces(calls), liveness, txns, standby, placement);
+    }
+
+    private List<KeyspaceSample> keyspaces(KeyspaceMetrics calls) {
+        KeyValueMachine first = first().served().state();
+        calls.retain(name -> first.keyspaces().named(name).isPresent());
+        Set<Integer> homes =
+                first.accounts().users().values().stream()
+                        .map(User::home)
+                        .collect(Collectors.toSet());
+        Map<Integer, GroupId> groups = new HashMap<>();
+        first.directory().locations().forEach(its -> groups.put(its.keyspace().id(), its.group()));
+        List<KeyspaceSample> samples = new ArrayList<>();
+        for (Keyspace listed : first.keyspaces().all()) {
+            Optional<Keyspace> held =
+                    replicas.get(groups.getOrDefault(listed.id(), GroupId.FIRST))
+                                    instanceof HostedGroup group
+                            ? group.served().state().keyspaces().live(listed.id())
+                            : Optional.empty();
+            var sample = new KeyspaceSample(listed.name(), held, calls.calls(listed.name()));
+            boolean standsOut =
+                    sample.calls().isPresent()
+                            || held.filter(
+                                            its ->
+                                                    its.limits().hasQuota()
+                                                            || homes.contains(its.id()))
+                                    .isPresent();
+            if (standsOut && samples.size() < Directory.CLUSTER_LOCATIONS_MAX) samples.add(sample);
+        }
+        return samples;
     }
 }

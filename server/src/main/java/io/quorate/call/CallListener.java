@@ -1,5 +1,7 @@
 package io.quorate.call;
 
+import io.grpc.MethodDescriptor;
+
 import java.util.Optional;
 
 /** Is notified of the calls that clients make, for the metrics. Called on the loop. */
@@ -12,7 +14,11 @@ public interface CallListener {
         /** One request, one response. */
         UNARY,
         /** A streaming call, which stays open for as long as the client wants. */
-        STREAM
+        STREAM;
+
+        public static Shape of(MethodDescriptor<?, ?> method) {
+            return method.getType() == MethodDescriptor.MethodType.UNARY ? UNARY : STREAM;
+        }
     }
 
     /**
@@ -20,6 +26,14 @@ public interface CallListener {
      * service's full name and the method's name may each be {@link #UNKNOWN}.
      */
     void handled(String service, String method, Shape shape, String code, long nanos);
+
+    /**
+     * A call has ended whose keyspace, not the default one, was selected by a port, header or home.
+     */
+    default void handledFor(String keyspace, Shape shape, boolean isOk, long nanos) {}
+
+    /** A large call of a tenant has to wait, because it would slow down other tenants. */
+    default void delayedFor(String keyspace) {}
 
     enum Kind {
         READ,

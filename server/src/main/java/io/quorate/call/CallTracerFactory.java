@@ -2,7 +2,6 @@ package io.quorate.call;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
@@ -21,8 +20,7 @@ public final class CallTracerFactory extends ServerStreamTracer.Factory {
                 new Method(CallListener.UNKNOWN, CallListener.UNKNOWN, Shape.STREAM);
 
         static Method of(MethodDescriptor<?, ?> of) {
-            Shape shape = of.getType() == MethodType.UNARY ? Shape.UNARY : Shape.STREAM;
-            return new Method(of.getServiceName(), of.getBareMethodName(), shape);
+            return new Method(of.getServiceName(), of.getBareMethodName(), Shape.of(of));
         }
     }
 

@@ -54,6 +54,16 @@ public final class KeyspaceErrors {
                         + " keyspace that it guards; not done");
     }
 
+    /** The error for a client that chooses groups itself, and has named no keyspace. */
+    public static StatusRuntimeException nameHome(String home) {
+        return ApiError.INVALID.notDone(
+                "the home of this user is the keyspace '"
+                        + home
+                        + "', and this client must name it, as with 'kvctl --keyspace "
+                        + home
+                        + "'");
+    }
+
     public static StatusRuntimeException loading() {
         return ApiError.KEYSPACE_LOADING.notDone("the keyspace is loading");
     }

@@ -58,6 +58,7 @@ record Handshake(
                 .setZone(self.zone())
                 .setHost(self.host())
                 .setSite(self.site())
+                .putAllEtcdAddresses(self.etcdAddresses())
                 .setStoresMax(self.capacity().stores())
                 .setStoresLimitedBy(self.capacity().limitedBy())
                 .build();

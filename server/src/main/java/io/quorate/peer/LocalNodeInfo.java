@@ -2,6 +2,8 @@ package io.quorate.peer;
 
 import io.quorate.core.NodeId;
 
+import java.util.Map;
+
 /**
  * What this node tells clients and peers about itself.
  *
@@ -15,6 +17,7 @@ import io.quorate.core.NodeId;
  * @param host the machine that the node runs on; empty if none is configured
  * @param site the node's site, or the default site if none is configured
  * @param capacity how many groups and rings the node can hold
+ * @param etcdAddresses where clients reach the ports that serve one keyspace, by its name
  */
 public record LocalNodeInfo(
         long clusterId,
@@ -27,4 +30,5 @@ public record LocalNodeInfo(
         String zone,
         String host,
         String site,
-        StoreCapacity capacity) {}
+        StoreCapacity capacity,
+        Map<String, String> etcdAddresses) {}

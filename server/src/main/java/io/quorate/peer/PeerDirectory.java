@@ -24,6 +24,7 @@ public final class PeerDirectory {
     private final Map<NodeId, String> zones = new TreeMap<>();
     private final Map<NodeId, String> hosts = new TreeMap<>();
     private final Map<NodeId, String> sites = new TreeMap<>();
+    private final Map<NodeId, Map<String, String>> etcdAddresses = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
     /** Tracks the peers of this cluster, and notifies the listener of link events. */
@@ -62,6 +63,7 @@ public final class PeerDirectory {
     void addSelf(LocalNodeInfo self) {
         zones.put(self.node(), self.zone());
         hosts.put(self.node(), self.host());
+        etcdAddresses.put(self.node(), self.etcdAddresses());
         capacities.put(self.node(), self.capacity());
     }
 
@@ -70,6 +72,7 @@ public final class PeerDirectory {
         clusterVersions.put(peer, Handshake.clusterVersion(hello));
         zones.put(peer, hello.getZone());
         hosts.put(peer, hello.getHost());
+        etcdAddresses.put(peer, hello.getEtcdAddressesMap());
         sites.put(peer, hello.getSite().isEmpty() ? Sites.DEFAULT : hello.getSite());
         capacities.put(peer, StoreCapacity.of(hello));
     }
@@ -116,5 +119,10 @@ public final class PeerDirectory {
     /** Whether the link to a peer has broken. False for this node. */
     public boolean isDisconnected(NodeId peer) {
         return !connected.getOrDefault(peer, true);
+    }
+
+    /** The address of a node's port for one keyspace, if it has announced one. */
+    public Optional<String> etcdAddress(NodeId node, String keyspace) {
+        return Optional.ofNullable(etcdAddresses.get(node)).map(ports -> ports.get(keyspace));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.transport;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -17,11 +18,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tracks and limits the connections of one listening port, so that they never use up the file
- * descriptors that the store needs. At the limit, a new connection evicts one that has not finished
- * its handshake, or else is closed at once. Owned by the event loop, but any thread may read the
- * counts.
+ * Tracks and limits the connections of the peer port or of all client ports, so that they never use
+ * up the file descriptors that the store needs. At the limit, a new connection evicts one that has
+ * not finished its handshake, or else is closed at once. Owned by the event loop, but any thread
+ * may read the counts.
  */
+@ChannelHandler.Sharable
 public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
 
     private volatile int connectionsMax;

@@ -3,6 +3,8 @@ package io.quorate.peer;
 import io.quorate.core.NodeId;
 import io.quorate.core.placement.Sites;
 
+import java.util.Map;
+
 /** Describes a node that has no site, and no limit on groups and rings. */
 public final class TestNodeInfo {
 
@@ -28,6 +30,7 @@ public final class TestNodeInfo {
                 zone,
                 "",
                 Sites.DEFAULT,
-                StoreCapacity.UNLIMITED);
+                StoreCapacity.UNLIMITED,
+                Map.of());
     }
 }

@@ -25,10 +25,13 @@ import io.quorate.v1.RecoverKeyspaceResponse;
 import io.quorate.v1.RepairKeyspaceRequest;
 import io.quorate.v1.Replication;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Manages keyspaces. Each keyspace has its own keys and limits; {@link KvClient#keyspace} works in
@@ -210,10 +213,84 @@ public final class Keyspaces {
     }
 
     private PreparedCall<KeyspaceResult> described(RoutingMode mode, String name) {
+        return described(mode, name, Keyspaces::result);
+    }
+
+    private <T extends CallResult> PreparedCall<T> described(
+            RoutingMode mode, String name, Function<KeyspaceResponse, T> reader) {
         var request = DescribeKeyspaceRequest.newBuilder().setName(name).build();
         var method = KeyspacesGrpc.getDescribeMethod();
         CallFactory calls = client.keyspace(name).calls;
-        return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request, Keyspaces::result);
+        return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request, reader);
+    }
+
+    /** Describes one keyspace, and says whether it is loading and how far. */
+    public LoadState loadState(String name) {
+        return described(RoutingMode.BY_DIRECTORY, name, Keyspaces::loadState).await();
+    }
+
+    private static LoadState loadState(KeyspaceResponse response) {
+        io.quorate.v1.Keyspace keyspace = response.getKeyspace();
+        var load = keyspace.getLoading();
+        var progress =
+                new LoadState.Progress(
+                        load.getSource(), load.getBaseRevision(), load.getRevision());
+        return new LoadState(
+                Wire.header(response.getHeader()),
+                keyspace(keyspace),
+                keyspace.hasLoading() ? Optional.of(progress) : Optional.empty());
+    }
+
+    /**
+     * Writes a consensus keyspace as of one revision, in the format that {@code kvctl keyspace
+     * restore} reads. The timeout limits each request. The stream is not closed.
+     *
+     * @throws KvException with {@code INVALID} for a quorum keyspace, with {@code KEYSPACE_LOADING}
+     *     for a loading one, and with {@code COMPACTED} if a compaction passes the revision
+     */
+    public SavedKeyspace save(String name, OutputStream out) throws IOException {
+        Keyspace keyspace = savable(name);
+        Runnable isStillThere =
+                () -> {
+                    if (savable(name).id() != keyspace.id())
+                        throw KvException.notDone(
+                                Reason.KEYSPACE_NOT_FOUND, "it was deleted meanwhile");
+                };
+        return new KeyspaceDump(inGroupOf(keyspace)).save(keyspace, out, isStillThere);
+    }
+
+    private Keyspace savable(String name) {
+        LoadState state = loadState(name);
+        if (state.keyspace().ring().isPresent())
+            throw KvException.invalid("a quorum keyspace has no revisions to save");
+        if (state.loading().isPresent())
+            throw KvException.notDone(
+                    Reason.KEYSPACE_LOADING, "from " + state.loading().get().source());
+        return state.keyspace();
+    }
+
+    /**
+     * Makes an empty keyspace with a group of its own loading. It then refuses other reads and
+     * writes with {@code KEYSPACE_LOADING}. If it is loading from this source already, the load
+     * begins again, and the keys stay.
+     *
+     * @param source names what is copied, in at most 200 ASCII characters
+     * @param baseRevision the source's revision at which the keys are copied; not below the
+     *     keyspace's own
+     */
+    public KeyspaceLoader beginLoad(Keyspace keyspace, String source, long baseRevision) {
+        KeyspaceLoader loader = new KeyspaceLoader(inGroupOf(keyspace), source, baseRevision);
+        loader.begin();
+        return loader;
+    }
+
+    /** Continues a load that {@link #loadState} has shown. This call sends nothing. */
+    public KeyspaceLoader continueLoad(Keyspace keyspace, LoadState.Progress progress) {
+        return new KeyspaceLoader(inGroupOf(keyspace), progress.source(), progress.baseRevision());
+    }
+
+    private KvClient inGroupOf(Keyspace keyspace) {
+        return client.keyspace(keyspace.name()).inGroup(keyspace.group());
     }
 
     /** Changes the limits of a keyspace. A limit not set in {@code limits} stays as it is. */

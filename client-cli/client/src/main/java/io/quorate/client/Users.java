@@ -3,14 +3,19 @@ package io.quorate.client;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.ApiKeyRequest;
 import io.quorate.v1.ListUsersRequest;
+import io.quorate.v1.ListUsersResponse;
 import io.quorate.v1.RevokeCertificateRequest;
+import io.quorate.v1.SetHomeRequest;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.UserDescription;
 import io.quorate.v1.UserRequest;
 import io.quorate.v1.UserRoleRequest;
 import io.quorate.v1.UsersGrpc;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Manages users. This needs {@link Right#ROOT}, except to sign oneself out, and to change the
@@ -28,6 +33,9 @@ public final class Users {
     /** All users, ascending by name, and the fingerprints of revoked client certificates. */
     public record Listing(Header header, List<User> users, List<String> revokedCertificates)
             implements CallResult {}
+
+    /** The home keyspaces by their users' names. One that was deleted is the empty text. */
+    public record Homes(Header header, Map<String, String> byUser) implements CallResult {}
 
     /** A new API key, for {@link Credentials#apiKey}. The cluster never shows the secret again. */
     public record NewKey(AccountsResult change, String secret) implements CallResult {
@@ -98,6 +106,33 @@ public final class Users {
     /** Takes a role from a user. */
     public AccountsResult revokeRole(String name, String role) {
         return calls.change(UsersGrpc.getRevokeRoleMethod(), role(name, role));
+    }
+
+    /**
+     * Makes a consensus keyspace a user's home, and adds the user if it is missing. The user may
+     * then use all its keys and compact its group, and etcd's clients see it as a whole etcd. A
+     * change ends the user's tokens and streams. Fails with {@code INVALID} while anonymous has a
+     * right in the keyspace.
+     *
+     * @param keyspace empty to take the home away
+     */
+    public AccountsResult setHome(String name, String keyspace) {
+        var request = SetHomeRequest.newBuilder().setName(name).setKeyspace(keyspace);
+        return calls.change(UsersGrpc.getSetHomeMethod(), request.build());
+    }
+
+    /** Lists the users that have a home. */
+    public Homes homes() {
+        return calls.read(
+                UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance(), Users::homes);
+    }
+
+    private static Homes homes(ListUsersResponse response) {
+        var byUser = new TreeMap<String, String>();
+        for (UserDescription user : response.getUsersList()) {
+            if (user.hasHome()) byUser.put(user.getName(), user.getHome());
+        }
+        return new Homes(Wire.header(response.getHeader()), Collections.unmodifiableMap(byUser));
     }
 
     /**

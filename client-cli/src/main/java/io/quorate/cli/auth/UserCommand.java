@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 @Command(
         name = "user",
@@ -26,6 +27,7 @@ import java.util.List;
             UserCommand.SignOut.class,
             UserCommand.GrantRole.class,
             UserCommand.RevokeRole.class,
+            UserCommand.SetHome.class,
             UserCommand.CreateKey.class,
             UserCommand.DeleteKey.class,
             UserRevokeCertCommand.class
@@ -107,27 +109,37 @@ public final class UserCommand extends CommandGroup {
         @Override
         protected int run(KvClient client) throws IOException {
             Users.Listing all = client.users().list();
-            if (wantsJson()) return printJson(json -> fields(json, all));
+            Map<String, String> homes = client.users().homes().byUser();
+            if (wantsJson()) return printJson(json -> fields(json, all, homes));
             var table = new Table("USER", "ROLES", "PASSWORD", "KEYS");
             for (Users.User user : all.users()) {
                 String hasPassword = user.hasPassword() ? "yes" : "no";
                 table.row(user.name(), cell(user.roles()), hasPassword, cell(user.keyNames()));
             }
             table.print(streams());
+            for (var home : homes.entrySet()) {
+                String name =
+                        home.getValue().isEmpty()
+                                ? "a deleted home"
+                                : "the home " + home.getValue();
+                streams().line(home.getKey() + " has " + name);
+            }
             for (String fingerprint : all.revokedCertificates()) {
                 streams().line("revoked certificate " + fingerprint);
             }
             return ExitCode.DONE;
         }
 
-        private static void fields(Json json, Users.Listing all) {
-            json.header(all.header()).objects("users", all.users(), user -> fields(json, user));
+        private static void fields(Json json, Users.Listing all, Map<String, String> homes) {
+            json.header(all.header())
+                    .objects("users", all.users(), user -> fields(json, user, homes));
             json.field("revoked_certificates", all.revokedCertificates());
         }
 
-        private static void fields(Json json, Users.User user) {
+        private static void fields(Json json, Users.User user, Map<String, String> homes) {
             json.field("name", user.name()).field("roles", user.roles());
             json.field("has_password", user.hasPassword()).field("keys", user.keyNames());
+            if (homes.containsKey(user.name())) json.field("home", homes.get(user.name()));
         }
 
         private static String cell(List<String> names) {
@@ -203,6 +215,34 @@ public final class UserCommand extends CommandGroup {
             return report(
                     client.users().revokeRole(user, role),
                     user + " no longer has the role " + role);
+        }
+    }
+
+    @Command(
+            name = "set-home",
+            description =
+                    "Makes a user the owner of a keyspace, and adds the user if it is missing.",
+            footer = {
+                "",
+                "The user may use all keys of its home, and etcd's clients see it as a whole etcd.",
+                "A change ends the user's tokens and streams.",
+                "",
+                "Examples:",
+                "  kvctl user set-home shop shop-copy",
+                "  kvctl user set-home shop ''"
+            })
+    static final class SetHome extends OfUser {
+
+        @Parameters(
+                index = "1",
+                paramLabel = "KEYSPACE",
+                description = "A consensus keyspace; '' to take the home away.")
+        private String keyspace;
+
+        @Override
+        protected int run(KvClient client) throws IOException {
+            String done = keyspace.isEmpty() ? " has no home" : " has the home " + keyspace;
+            return report(client.users().setHome(user, keyspace), user + done);
         }
     }
 

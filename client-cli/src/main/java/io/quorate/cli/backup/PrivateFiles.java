@@ -15,15 +15,15 @@ import java.util.Set;
 /**
  * Makes the files of a backup. Only their owner can read them, because they hold the whole store.
  */
-final class PrivateFiles {
+public final class PrivateFiles {
 
-    interface Content {
+    public interface Content {
         void writeTo(OutputStream out) throws IOException;
     }
 
     private PrivateFiles() {}
 
-    static void createFile(Path file) throws IOException {
+    public static void createFile(Path file) throws IOException {
         Files.createFile(file, permissions("rw-------"));
     }
 
@@ -36,7 +36,7 @@ final class PrivateFiles {
     }
 
     /** Writes a file that is empty or missing, and fsyncs it. */
-    static void write(Path file, Content content) throws IOException {
+    public static void write(Path file, Content content) throws IOException {
         if (Files.notExists(file)) createFile(file);
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             content.writeTo(Channels.newOutputStream(channel));
@@ -45,7 +45,7 @@ final class PrivateFiles {
     }
 
     /** Deletes a file, or a directory with its files, if it exists. */
-    static void delete(Path path) throws IOException {
+    public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             try (var files = Files.newDirectoryStream(path)) {
                 for (Path file : files) Files.delete(file);

@@ -10,7 +10,9 @@ import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Json;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
+import io.quorate.client.SavedKeyspace;
 import io.quorate.wire.BackupFrame;
+import io.quorate.wire.KeyspaceFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,7 +43,7 @@ import java.util.SortedMap;
             "        read FILE. Transactions across groups pause for a moment, so that FILE has",
             "        all parts of each or none.",
             "status  checks every byte of FILE, or of a directory, and prints which revision it",
-            "        holds.",
+            "        holds. It also checks a file of 'kvctl keyspace save'.",
             "",
             "With '-' as FILE, save writes the backup to standard output and its report to",
             "standard error, and status reads standard input. Keep the output only after exit",
@@ -213,14 +215,30 @@ public final class SnapshotCommand extends Subcommand {
             throw new IOException(
                     file + " is a directory without the file manifests, so it is no backup");
         try (InputStream in = isStream() ? streams().in() : Files.newInputStream(first)) {
-            var checked = BackupFile.check(file, new BufferedInputStream(in, 1 << 20));
+            var buffered = new BufferedInputStream(in, 1 << 20);
+            if (KeyspaceFile.isOne(buffered))
+                return print(new KeyspaceFile.Reader(buffered).check());
+            var checked = BackupFile.check(file, buffered);
             streams().line(report(checked, "sound", Optional.empty()));
             return ExitCode.DONE;
-        } catch (SavedSnapshot.CorruptException why) {
+        } catch (SavedSnapshot.CorruptException | KeyspaceFile.InvalidException why) {
             return refuse("NOT_SOUND", file + ": " + why.getMessage());
         } catch (NoSuchFileException gone) {
             return refuse("NO_FILE", "there is no file " + file);
         }
+    }
+
+    private int print(KeyspaceFile.Summary sound) throws IOException {
+        var saved =
+                new SavedKeyspace(
+                        sound.keyspace().getName(),
+                        sound.revision(),
+                        sound.keys(),
+                        sound.bytes(),
+                        sound.leases());
+        return print(
+                "sound, " + SavedKeyspaceFormatter.words(saved),
+                json -> SavedKeyspaceFormatter.fields(json, file, saved));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
+import io.quorate.client.LoadState;
 import io.quorate.client.Ring;
 
 import picocli.CommandLine.Command;
@@ -24,6 +25,8 @@ import java.util.Optional;
             KeyspaceRebalanceCommand.class,
             KeyspaceRepairCommand.class,
             KeyspaceRecoverCommand.class,
+            KeyspaceSaveCommand.class,
+            KeyspaceRestoreCommand.class,
             KeyspaceCommand.Delete.class
         },
         footer = {
@@ -63,7 +66,10 @@ public final class KeyspaceCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            KeyspaceResult result = client.keyspaces().describe(name);
+            LoadState state = client.keyspaces().loadState(name);
+            var result = new KeyspaceResult(state.header(), state.keyspace());
+            if (state.loading().isPresent())
+                return KeyspaceFormatter.print(this, result, state.loading().get());
             KeyspaceFormatter.print(this, result);
             Optional<Ring> ring = result.keyspace().ring().filter(it -> !it.awaited().isEmpty());
             if (ring.isEmpty() || wantsJson()) return ExitCode.DONE;

@@ -4,7 +4,9 @@ import io.quorate.cli.group.GroupCommand;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
 import io.quorate.client.QuorumSettings;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +25,7 @@ import java.util.Optional;
             "  kvctl keyspace create orders --max-keys 100000",
             "  kvctl keyspace create events --group new",
             "  kvctl keyspace create logs --group new --copies 3",
+            "  kvctl keyspace create shop --group new --max-bytes 8GiB --owner shop",
             "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2",
             "  kvctl keyspace create carts --replication quorum --replicas n1,n2",
             "  kvctl keyspace create views --replication quorum --conflict counter"
@@ -103,14 +106,47 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
             description = "The consensus engine of the new group. Default: that of group 1")
     private String engine = "";
 
+    @Option(
+            names = "--owner",
+            paramLabel = "USER",
+            description =
+                    "Make the keyspace the home of USER, who is added if missing."
+                            + " Needs the right root.")
+    private Optional<String> owner;
+
     @Mixin private KeyspaceOptions options;
 
     @Override
     protected int run(KvClient client) throws IOException {
+        if (owner.isPresent()) {
+            if (replication == Replication.quorum)
+                throw usageError("a quorum keyspace cannot have an owner");
+            // This fails while users are off, or without the right root, before anything is made.
+            var _ = client.users().homes();
+        }
         KeyspaceResult result = create(client.keyspaces());
+        owner.ifPresent(user -> setOwner(client, user));
         return print(
                 KeyspaceFormatter.describe(result.keyspace()),
                 json -> KeyspaceFormatter.fields(json, result));
+    }
+
+    /** Deletes the new keyspace again if the cluster refuses its owner. */
+    private void setOwner(KvClient client, String user) {
+        try {
+            client.users().setHome(user, name);
+        } catch (KvException why) {
+            if (why.reason() == Reason.INVALID || why.reason() == Reason.UNSUPPORTED)
+                client.keyspaces().delete(name);
+            else
+                printNote(
+                        "the keyspace exists, but may lack its owner: run 'kvctl user set-home "
+                                + user
+                                + " "
+                                + name
+                                + "'.");
+            throw why;
+        }
     }
 
     private KeyspaceResult create(Keyspaces keyspaces) {

@@ -6,6 +6,7 @@ import io.quorate.cli.output.QuorumFormatter;
 import io.quorate.client.Groups;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
+import io.quorate.client.LoadState;
 import io.quorate.client.Ring;
 
 import java.io.IOException;
@@ -43,6 +44,28 @@ final class KeyspaceFormatter {
         String advice = "'kvctl range --count' counts the keyspace's keys.";
         command.printNote(
                 "the keys and bytes are those on " + node + ", which is not a replica. " + advice);
+    }
+
+    /** Prints a keyspace that is loading. */
+    static int print(Subcommand command, KeyspaceResult result, LoadState.Progress load)
+            throws IOException {
+        String text =
+                "%s, loading from %s: began at revision %s, now at %s"
+                        .formatted(
+                                describe(result.keyspace()),
+                                load.source(),
+                                load.baseRevision(),
+                                load.revision());
+        return command.print(
+                text,
+                json ->
+                        fields(json, result.keyspace())
+                                .object("loading")
+                                .field("source", load.source())
+                                .field("base_revision", load.baseRevision())
+                                .field("revision", load.revision())
+                                .end()
+                                .header(result.header()));
     }
 
     static void fields(Json json, KeyspaceResult result) {

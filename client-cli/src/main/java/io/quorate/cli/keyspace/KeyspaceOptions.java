@@ -1,5 +1,6 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.cli.base.SizeConverter;
 import io.quorate.client.KeyspaceLimits;
 
 import picocli.CommandLine.Option;
@@ -18,12 +19,16 @@ final class KeyspaceOptions {
 
     @Option(
             names = "--max-bytes",
+            converter = SizeConverter.class,
             paramLabel = "N",
-            description = "How many bytes all keys and values may have together. 0 means no limit.")
+            description =
+                    "How many bytes all keys and values may have together, such as 8GiB."
+                            + " 0 means no limit.")
     private Optional<Long> bytesMax = Optional.empty();
 
     @Option(
             names = "--max-value-bytes",
+            converter = SizeConverter.class,
             paramLabel = "N",
             description = "How many bytes one value may have, up to 1572864. 0 means the most.")
     private Optional<Long> valueBytesMax = Optional.empty();

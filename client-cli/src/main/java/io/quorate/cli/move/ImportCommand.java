@@ -49,6 +49,7 @@ import java.util.Optional;
             "  kvctl import --from-etcd 10.0.0.9:2379",
             "  kvctl import --from-etcd etcd:2379 --etcd-cacert ca.pem --etcd-user me \\",
             "      --etcd-password-file password.txt",
+            "  kvctl import --keyspace shop --from-etcd etcd:2379 --keep-revisions --follow",
             "  etcdctl get --prefix '' -w json | kvctl import",
             "  consul kv export | kvctl import",
             "  redis-cli --json hgetall settings | kvctl import --format redis"
@@ -95,9 +96,26 @@ public final class ImportCommand extends MoveCommand {
                             + " 720h. Default: refuse such keys")
     private Optional<Duration> fallbackTtl;
 
+    @Option(
+            names = "--keep-revisions",
+            description =
+                    "With --from-etcd: keep etcd's revisions, history and lease ids. Needs an"
+                            + " empty keyspace with a group of its own. Stop"
+                            + " etcd's writers first.")
+    private boolean keepsRevisions;
+
+    @Option(
+            names = "--follow",
+            description =
+                    "With --keep-revisions: go on copying while etcd is written, and print"
+                            + " the lag. The same command without --follow finishes.")
+    private boolean follows;
+
     @Override
     protected int run(KvClient client) throws IOException {
         Optional<EtcdAccess> etcd = etcdOptions.access(this);
+        if (keepsRevisions) return importRevisions(client, etcd);
+        rejectOptions("without --keep-revisions", "--follow");
         boolean hasNoSource = file.isEmpty() && etcd.isEmpty() && streams().inIsTerminal();
         if (hasNoSource || (file.isPresent() && etcd.isPresent())) {
             throw usageError("give either FILE or --from-etcd HOST:PORT");
@@ -125,6 +143,17 @@ public final class ImportCommand extends MoveCommand {
         if (wantsJson()) printJson(json -> fields(json, run, warnings));
         else report(run, warnings);
         return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private int importRevisions(KvClient client, Optional<EtcdAccess> etcd) throws IOException {
+        if (etcd.isEmpty() || file.isPresent())
+            throw usageError("--keep-revisions needs --from-etcd HOST:PORT, and takes no FILE");
+        if (isGiven("--prefix"))
+            throw usageError("--keep-revisions copies all keys, and takes no --prefix");
+        if (isDry) throw usageError("--keep-revisions has no --dry-run");
+        rejectOptions("with --keep-revisions", "--checkpoint", "--format", "--fallback-ttl");
+        var goal = follows ? RevisionImportReport.Goal.FOLLOW : RevisionImportReport.Goal.FINISH;
+        return new RevisionImportReport(this).run(client.keyspaces(), etcd.get(), goal);
     }
 
     private Source open(Optional<EtcdAccess> etcd) throws IOException {

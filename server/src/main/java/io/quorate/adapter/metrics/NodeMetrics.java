@@ -45,6 +45,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final DiskMetrics disk = new DiskMetrics(meters);
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
+    private final KeyspaceMetrics keyspaces = new KeyspaceMetrics(meters);
     private volatile Supplier<ReplicaStatus> status = NodeMetrics::nothingYet;
     private volatile Supplier<NodeSample> source = NodeMetrics::nothingYet;
     private volatile Optional<NodeSample> scraped = Optional.empty();
@@ -75,6 +76,10 @@ public final class NodeMetrics implements AutoCloseable {
         collections.bindTo(registry);
         ProcessMetrics.register(meters);
         new SampleMetrics(meters, () -> scraped.orElseThrow()).register();
+    }
+
+    public KeyspaceMetrics keyspaces() {
+        return keyspaces;
     }
 
     private Timer timer(String name, String help) {

@@ -18,6 +18,7 @@ import java.util.function.ToLongFunction;
 public record NodeStats(
         List<GroupSample> groups,
         List<RingSample> rings,
+        List<KeyspaceSample> keyspaces,
         SwimStatus liveness,
         TxnStats txns,
         StandbyStatus standby,

@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Tags;
+import io.quorate.core.command.Keyspace;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.store.StoreStats;
@@ -33,6 +34,7 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         history();
         groups();
         topGroups();
+        keyspaces();
         corruption();
         transactions();
         standby();
@@ -181,6 +183,21 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
                 "snapshot.receive.progress.ratio",
                 "How much is here of the snapshot that comes; NaN if none does",
                 stats -> stats.max(GroupSample::snapshotReceivedRatio));
+    }
+
+    private void keyspaces() {
+        MetricTable<Keyspace> held =
+                meters.table(
+                        "quorate.keyspace.",
+                        () ->
+                                stats().keyspaces().stream()
+                                        .flatMap(its -> its.held().stream())
+                                        .toList(),
+                        its -> Tags.of("keyspace", its.name()));
+        held.gauge("keys", "Its live keys", its -> its.usage().keys());
+        held.gauge("bytes", "The size of its live keys and values", its -> its.usage().bytes());
+        held.gauge("keys.quota", "Its limit on keys; 0 for none", its -> its.limits().keysMax());
+        held.gauge("bytes.quota", "Its limit on bytes; 0 for none", its -> its.limits().bytesMax());
     }
 
     private void topGroups() {

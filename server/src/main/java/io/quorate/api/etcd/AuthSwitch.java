@@ -37,7 +37,7 @@ final class AuthSwitch {
     private AuthSwitch() {}
 
     static Accounts accounts(EtcdCall call) {
-        return call.node().first().state().accounts();
+        return call.node().first().state.accounts();
     }
 
     static boolean isOpen(EtcdCall call) {

@@ -19,13 +19,16 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.Dispatcher;
-import io.quorate.api.group.ViewReads;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.RightsSync;
+import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.CallListener;
+import io.quorate.call.CallListener.Shape;
 import io.quorate.call.EtcdError;
+import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.access.Accounts;
-import io.quorate.core.engine.EngineView;
-import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.engine.GroupId;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.ElectionGrpc;
@@ -35,7 +38,6 @@ import io.quorate.etcd.LockGrpc;
 import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
 import io.quorate.peer.LocalNodeInfo;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.transport.Responses;
 import io.quorate.v1.Member;
 
@@ -47,7 +49,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
@@ -55,39 +56,11 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Maps each method of etcd's v3 API to the class that serves it. Runs on the event loop. */
 public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
-
-    /** RPCs that inspect a member. The member serves these even while it refuses all other RPCs. */
-    private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
-
-    private static final Set<String> READ_ONLY =
-            Set.of(
-                    "Range",
-                    "Status",
-                    "Leader",
-                    "LeaseTimeToLive",
-                    "LeaseLeases",
-                    "MemberList",
-                    "UserGet",
-                    "UserList",
-                    "RoleGet",
-                    "RoleList");
-
-    private static final List<ServiceDescriptor> SERVICES =
-            List.of(
-                    KVGrpc.getServiceDescriptor(),
-                    WatchGrpc.getServiceDescriptor(),
-                    LeaseGrpc.getServiceDescriptor(),
-                    ClusterGrpc.getServiceDescriptor(),
-                    MaintenanceGrpc.getServiceDescriptor(),
-                    AuthGrpc.getServiceDescriptor(),
-                    LockGrpc.getServiceDescriptor(),
-                    ElectionGrpc.getServiceDescriptor());
 
     /** The alternative to suggest for each etcd method that is not supported. */
     private static final Map<String, String> INSTEAD =
@@ -96,59 +69,61 @@ public final class EtcdApi {
                     "kvctl member add",
                     "MemberUpdate",
                     "kvctl member update",
-                    "Snapshot",
-                    "kvctl snapshot save",
                     "Downgrade",
                     "a restart with the older kvd");
 
     /**
-     * The parts of group 1 that etcd's API reads directly.
+     * What etcd's API knows of this node's place in the cluster.
      *
+     * @param members lists the members with their client addresses, or those of a keyspace's ports
      * @param isFenced whether the node's site has stopped serving, because another site was or may
      *     be promoted
      * @param isExcluded whether the node was removed from the cluster, or has lost its disk
      */
-    public record FirstGroup(
-            KeyValueMachine state,
-            EngineView engine,
-            ReplicaMailbox mailbox,
-            ViewReads reads,
-            Supplier<List<Member>> members,
+    public record Membership(
+            Function<Optional<String>, List<Member>> members,
             BooleanSupplier isFenced,
-            BooleanSupplier isExcluded) {
-        boolean mayGetLeader() {
-            return !isFenced.getAsBoolean() && !isExcluded.getAsBoolean();
-        }
+            BooleanSupplier isExcluded) {}
 
-        boolean hasLeader() {
-            return engine.leader().isPresent() && !isFenced.getAsBoolean();
-        }
+    /** Starts a call whose keyspace is known. */
+    private interface Handler<Q, A> {
+        ServerCall.Listener<Q> start(EtcdCall call, ServerCall<Q, A> client, Metadata headers);
     }
 
-    private final Function<FirstGroup, EtcdNode> newNode;
-    private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
-    private volatile Optional<EtcdNode> node = Optional.empty();
+    private final EventLoop loop;
+    private final KeyspacePorts ports;
+    private final TenantThrottle throttle;
+    private final BiFunction<EtcdGroup.Replica, Membership, EtcdNode> newNode;
+    private final Map<String, Handler<?, ?>> handlers = new HashMap<>();
+    private volatile Optional<EtcdRouter> router = Optional.empty();
 
     /** {@code version} is the version of etcd that members report. */
     public EtcdApi(
             EventLoop loop,
             LocalNodeInfo self,
             Dispatcher dispatcher,
-            RightsSync sync,
+            KeyspacePorts ports,
             ResponseBudget responses,
             String version) {
+        this.loop = loop;
+        this.ports = ports;
+        this.throttle = new TenantThrottle(loop, System::nanoTime);
         newNode =
-                first ->
-                        new EtcdNode(
-                                loop,
-                                dispatcher,
-                                first,
-                                sync,
-                                new EtcdAvailability(loop, first, sync),
-                                responses,
-                                self.clusterId(),
-                                EtcdNode.memberId(self.node().name()),
-                                version);
+                (replica, membership) -> {
+                    var first =
+                            new EtcdGroup(replica, dispatcher.access().sync(), membership, loop);
+                    return new EtcdNode(
+                            loop,
+                            dispatcher,
+                            membership,
+                            first,
+                            first,
+                            SelectedKeyspace.DEFAULT,
+                            responses,
+                            self.clusterId(),
+                            EtcdNode.memberId(self.node().name()),
+                            version);
+                };
         addKeys(new EtcdKv(dispatcher), new PartialRevisions(loop, responses.bytesMax() / 6));
         addLeasesAndLocks();
         addCluster();
@@ -203,6 +178,11 @@ public final class EtcdApi {
         unary(MaintenanceGrpc.getAlarmMethod(), EtcdCluster::alarm);
         unary(MaintenanceGrpc.getDefragmentMethod(), (call, _) -> EtcdCluster.defragment(call));
         unary(MaintenanceGrpc.getMoveLeaderMethod(), EtcdCluster::moveLeader);
+        addStream(
+                MaintenanceGrpc.getSnapshotMethod(),
+                (call, _) ->
+                        ServerCalls.asyncServerStreamingCall(
+                                (_, responses) -> EtcdSnapshot.send(call, stream(responses))));
         ofData(MaintenanceGrpc.getHashMethod(), (call, _) -> EtcdCluster.hash(call, 0));
         ofData(
                 MaintenanceGrpc.getHashKVMethod(),
@@ -250,10 +230,6 @@ public final class EtcdApi {
                 EtcdAuth::revoke);
     }
 
-    public static boolean isReadOnly(MethodDescriptor<?, ?> method) {
-        return READ_ONLY.contains(method.getBareMethodName());
-    }
-
     /** A call's credential, in the form of an authorization header value. */
     public static Optional<String> authorization(Metadata headers) {
         return EtcdCall.authorization(headers);
@@ -261,54 +237,67 @@ public final class EtcdApi {
 
     /** Whether this member refuses etcd clients because it is still catching up. Thread-safe. */
     public boolean isCatchingUp() {
-        return node.filter(its -> its.availability().wasBehind()).isPresent();
+        return router.filter(its -> its.ofDefault().availability().wasBehind()).isPresent();
     }
 
     private boolean isExcluded() {
-        return node.filter(its -> its.first().isExcluded().getAsBoolean()).isPresent();
+        return router.filter(its -> its.ofDefault().first().isExcluded()).isPresent();
     }
 
     /** Starts serving etcd calls. Call it once the local replica of the metadata group is open. */
-    public void serve(FirstGroup first) {
-        node = Optional.of(newNode.apply(first));
-        node.get().loop().execute(node.get().availability()::check);
+    public void serveFirst(EtcdGroup.Replica first, Membership membership) {
+        EtcdNode node = newNode.apply(first, membership);
+        router = Optional.of(new EtcdRouter(node));
+        loop.execute(node.availability()::begin);
+    }
+
+    /** Starts serving the keyspace of another group. */
+    public void serve(EtcdGroup.Replica replica) {
+        var sync =
+                new RightsSync(loop, replica.mailbox()::post, System::nanoTime, Optional.empty());
+        EtcdRouter all = router.orElseThrow();
+        all.add(new EtcdGroup(replica, sync, all.ofDefault().membership(), loop));
+    }
+
+    public void drop(GroupId group) {
+        router.ifPresent(all -> all.remove(group));
     }
 
     /**
-     * Whether a call with the require-leader header waits for an election instead of failing at
-     * once. Streams and sign-ins wait, because etcd's Go client abandons a stream for good if the
-     * stream, or the sign-in before it, fails with "no leader".
+     * An interceptor for gRPC's health service, which answers a tenant's check for its own group.
      */
-    private static boolean waitsForElection(MethodDescriptor<?, ?> method, FirstGroup first) {
-        return first.mayGetLeader()
-                && (!method.getType().serverSendsOneMessage()
-                        || "Authenticate".equals(method.getBareMethodName()));
+    public ServerInterceptor healthOfTenants() {
+        return new TenantHealth(() -> router, ports);
     }
 
-    /** The interceptors in {@code before} see each call in the order of that list. */
-    public List<ServerServiceDefinition> services(List<ServerInterceptor> before) {
+    /**
+     * The services for one port. The interceptors in {@code before} see each call in the order of
+     * that list.
+     */
+    public List<ServerServiceDefinition> services(Port port, List<ServerInterceptor> before) {
         List<ServerServiceDefinition> services = new ArrayList<>();
-        for (ServiceDescriptor descriptor : SERVICES) {
+        for (ServiceDescriptor descriptor : EtcdMethods.SERVICES) {
             var service = ServerServiceDefinition.builder(descriptor);
-            for (MethodDescriptor<?, ?> method : descriptor.getMethods()) bind(service, method);
+            for (MethodDescriptor<?, ?> method : descriptor.getMethods())
+                bind(service, port, method);
             services.add(
                     ServerInterceptors.intercept(
                             ServerInterceptors.interceptForward(service.build(), before),
-                            new EtcdErrors(this::isExcluded)));
+                            new EtcdErrors(port, this::isExcluded)));
         }
         return services;
     }
 
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     private <Q, A> void bind(
-            ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method) {
-        String instead = INSTEAD.get(method.getBareMethodName());
-        ServerCallHandler<Q, A> refusal =
-                (call, _) -> Responses.refuse(call, unimplemented("use " + instead));
-        service.addMethod(
-                method,
-                (ServerCallHandler<Q, A>)
-                        handlers.getOrDefault(method.getFullMethodName(), refusal));
+            ServerServiceDefinition.Builder service, Port port, MethodDescriptor<Q, A> method) {
+        Handler<Q, A> refusal = (_, client, _) -> Responses.refuse(client, unserved(method));
+        var handler = (Handler<Q, A>) handlers.getOrDefault(method.getFullMethodName(), refusal);
+        service.addMethod(method, (client, headers) -> route(port, client, headers, handler));
+    }
+
+    private static StatusRuntimeException unserved(MethodDescriptor<?, ?> method) {
+        return unimplemented("use " + INSTEAD.get(method.getBareMethodName()));
     }
 
     static StatusRuntimeException unimplemented(String advice) {
@@ -351,9 +340,13 @@ public final class EtcdApi {
 
     private <Q, A extends Message> void addUnary(
             MethodDescriptor<Q, A> method, BiConsumer<EtcdUnaryCall<Q, A>, Q> serve) {
+        BiConsumer<EtcdUnaryCall<Q, A>, Q> forward =
+                (unary, request) -> unary.respondWith(unary.call.forward(method, request));
         add(
                 method,
-                (client, headers) -> new EtcdUnaryCall<>(newCall(client, headers), client, serve));
+                (call, client, _) ->
+                        new EtcdUnaryCall<>(
+                                call, client, isForwarded(call, method) ? forward : serve));
     }
 
     private <Q, A> void addStream(
@@ -361,36 +354,84 @@ public final class EtcdApi {
             BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
         add(
                 method,
-                (client, headers) -> {
-                    EtcdCall call = newCall(client, headers);
-                    return ending(call, handler.apply(call, headers).startCall(client, headers));
+                (call, client, headers) -> {
+                    var stream = new ResumableStream<>(client, call.node(), call.client());
+                    return isForwarded(call, method)
+                            ? call.forward(stream)
+                            : ending(call, handler.apply(call, headers).startCall(stream, headers));
                 });
     }
 
-    private <Q, A> void add(MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
-        ServerCallHandler<Q, A> checked = (client, headers) -> start(client, headers, handler);
-        handlers.put(method.getFullMethodName(), checked);
+    private static boolean isForwarded(EtcdCall call, MethodDescriptor<?, ?> method) {
+        return !call.node().isLocal() && EtcdMethods.isForwarded(method);
+    }
+
+    private <Q, A> void add(MethodDescriptor<Q, A> method, Handler<Q, A> handler) {
+        handlers.put(method.getFullMethodName(), handler);
+    }
+
+    /** Finds a call's keyspace, and then starts the call. */
+    private <Q, A> ServerCall.Listener<Q> route(
+            Port port, ServerCall<Q, A> client, Metadata headers, Handler<Q, A> handler) {
+        if (router.isEmpty()) return Responses.refuse(client, EtcdAvailability.turnedAway());
+        EtcdNode ofDefault = router.get().ofDefault();
+        EtcdCaller caller;
+        try {
+            caller = EtcdCaller.of(port, client, headers, ports);
+        } catch (StatusRuntimeException refusal) {
+            return Responses.refuse(client, refusal);
+        }
+        if (router.get().isOfDefault(caller) || isExcluded())
+            return start(ofDefault, caller, client, headers, handler);
+        CompletableFuture<EtcdNode> node = router.get().route(caller);
+        if (EtcdMethods.needsNoKeyspace(client.getMethodDescriptor()))
+            node = node.exceptionally(_ -> ofDefault);
+        return DeferredListener.after(
+                node, client, its -> start(its, caller, client, headers, handler));
     }
 
     private <Q, A> ServerCall.Listener<Q> start(
-            ServerCall<Q, A> client, Metadata headers, ServerCallHandler<Q, A> handler) {
-        MethodDescriptor<Q, A> method = client.getMethodDescriptor();
-        if (node.isEmpty()
-                || (node.get().availability().turnsAway()
-                        && !OF_OPERATORS.contains(method.getBareMethodName())))
-            return Responses.refuse(client, EtcdAvailability.turnedAway());
-        FirstGroup first = node.get().first();
-        if (!first.hasLeader() && EtcdCall.needsLeader(headers) && !waitsForElection(method, first))
-            return Responses.refuse(client, EtcdError.NO_LEADER.exception());
-        return handler.startCall(client, headers);
+            EtcdNode node,
+            EtcdCaller caller,
+            ServerCall<Q, A> client,
+            Metadata headers,
+            Handler<Q, A> handler) {
+        SelectedKeyspace keyspace = node.keyspace();
+        CallMeter meter = CallMeter.ofCall();
+        meter.chargeTo(keyspace.group());
+        boolean isOfTenant = !keyspace.isDefault() && caller.port() == Port.CLIENTS;
+        CallListener calls = node.dispatcher().access().calls();
+        if (isOfTenant)
+            meter.countFor(keyspace.name(), calls, Shape.of(client.getMethodDescriptor()));
+        Optional<StatusRuntimeException> refusal =
+                whyNot(node, caller, client.getMethodDescriptor());
+        if (refusal.isPresent()) return Responses.refuse(client, refusal.get());
+        var call = new EtcdCall(node, caller, Context.current());
+        if (!isOfTenant) return handler.start(call, client, headers);
+        var throttled =
+                new ThrottledCall<>(
+                        client, throttle, keyspace.id(), () -> calls.delayedFor(keyspace.name()));
+        return throttled.listener(handler.start(call, throttled, headers));
     }
 
-    private EtcdCall newCall(ServerCall<?, ?> client, Metadata headers) {
-        return new EtcdCall(
-                node.orElseThrow(),
-                client.getAttributes(),
-                authorization(headers),
-                Context.current());
+    private static Optional<StatusRuntimeException> whyNot(
+            EtcdNode node, EtcdCaller caller, MethodDescriptor<?, ?> method) {
+        boolean isOfMember = caller.port() != Port.CLIENTS;
+        if (isOfMember
+                ? node.keyspace().isDefault() || !EtcdMethods.isForwarded(method)
+                : !node.keyspace().isDefault() && !EtcdMethods.isForTenants(method))
+            return Optional.of(EtcdError.DENIED.exception());
+        // A call is forwarded only once.
+        if (!node.isLocal())
+            return Optional.of(EtcdAvailability.turnedAway()).filter(_ -> isOfMember);
+        if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
+            return Optional.of(EtcdAvailability.turnedAway());
+        EtcdGroup group = node.group();
+        boolean mayWait =
+                group.hasLeader() || (group.mayGetLeader() && EtcdMethods.waitsForElection(method));
+        return caller.needsLeader() && !mayWait
+                ? Optional.of(EtcdError.NO_LEADER.exception())
+                : Optional.empty();
     }
 
     /** Wraps a stream's listener, so that the call ends with the stream. */

@@ -204,7 +204,7 @@ final class EtcdAuth {
         return EtcdErrors.recover(
                         call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance()),
                         ErrorReason.USERS_OFF,
-                        () -> UsersService.describe(AuthSwitch.accounts(call)).build())
+                        () -> UsersService.describe(call.node().first().state).build())
                 .thenApply(ListUsersResponse::getUsersList);
     }
 
@@ -212,7 +212,7 @@ final class EtcdAuth {
         return EtcdErrors.recover(
                         call.ask(RolesGrpc.getListMethod(), ListRolesRequest.getDefaultInstance()),
                         ErrorReason.USERS_OFF,
-                        () -> RolesService.describe(call.node().first().state()).build())
+                        () -> RolesService.describe(call.node().first().state).build())
                 .thenApply(ListRolesResponse::getRolesList);
     }
 

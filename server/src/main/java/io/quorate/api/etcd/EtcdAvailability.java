@@ -3,16 +3,15 @@ package io.quorate.api.etcd;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
-import io.quorate.auth.RightsSync;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member accepts etcd clients. It refuses them while it is still far behind
- * after starting, after its removal from the cluster, and if it has lost its disk. The reason is
- * that etcd clients spread their calls over all members that respond, and expect lagging or removed
- * members not to respond. Runs on the event loop.
+ * Decides whether this member accepts etcd clients in one group. It refuses them while it is still
+ * far behind after starting, after its removal from the cluster, and if it has lost its disk. The
+ * reason is that etcd clients spread their calls over all members that respond, and expect lagging
+ * or removed members not to respond. Runs on the event loop.
  */
 final class EtcdAvailability {
 
@@ -24,46 +23,60 @@ final class EtcdAvailability {
 
     private static final long CHECK_MILLIS = 50;
 
+    private static final Status TURNED_AWAY =
+            Status.UNAVAILABLE.withDescription("there is no connection available");
+
     private final EventLoop loop;
-    private final EtcdApi.FirstGroup first;
-    private final RightsSync sync;
+    private final EtcdGroup group;
     private final long startNanos = System.nanoTime();
 
     /** Completes when incoming calls should stop waiting for this member to catch up. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     private long leaderlessNanos = startNanos;
+    private boolean isChecking;
     private boolean hasCaughtUp;
     private boolean isReading;
     private volatile boolean wasBehind;
 
-    EtcdAvailability(EventLoop loop, EtcdApi.FirstGroup first, RightsSync sync) {
+    EtcdAvailability(EventLoop loop, EtcdGroup group) {
         this.loop = loop;
-        this.first = first;
-        this.sync = sync;
+        this.group = group;
     }
 
     /** The only error that makes etcd's Go client retry a write at another member. */
     static StatusRuntimeException turnedAway() {
-        return Status.UNAVAILABLE
-                .withDescription("there is no connection available")
-                .asRuntimeException();
+        return TURNED_AWAY.asRuntimeException();
+    }
+
+    static boolean isTurnedAway(Status status) {
+        return TURNED_AWAY.getDescription().equals(status.getDescription());
+    }
+
+    /**
+     * Begins to check the replica, if it has not. A group that no etcd client uses costs nothing.
+     */
+    void begin() {
+        if (isChecking) return;
+        isChecking = true;
+        leaderlessNanos = System.nanoTime();
+        check();
     }
 
     /** Checks whether this member has caught up, and reschedules itself until it has. */
-    void check() {
-        if (!first.hasLeader()) leaderlessNanos = System.nanoTime();
+    private void check() {
+        if (!group.hasLeader()) leaderlessNanos = System.nanoTime();
         else if (!isReading && !hasCaughtUp) read();
-        if (isBehind() || !first.mayGetLeader() || (!isStarting() && !first.hasLeader()))
+        if (isBehind() || !group.mayGetLeader() || (!isStarting() && !group.hasLeader()))
             settled.complete(null);
         wasBehind = isBehind();
-        if (hasCaughtUp || loop.isShuttingDown()) return;
+        if (hasCaughtUp || group.isDropped() || loop.isShuttingDown()) return;
         var _ = loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void read() {
         isReading = true;
-        sync.catchUp(
+        group.sync.catchUp(
                 isCurrent -> {
                     isReading = false;
                     hasCaughtUp = isCurrent;
@@ -83,7 +96,7 @@ final class EtcdAvailability {
      */
     private boolean isBehind() {
         return !hasCaughtUp
-                && first.hasLeader()
+                && group.hasLeader()
                 && System.nanoTime() - leaderlessNanos >= CATCH_UP_NANOS;
     }
 
@@ -98,7 +111,7 @@ final class EtcdAvailability {
     }
 
     boolean turnsAway() {
-        return first.isExcluded().getAsBoolean() || isBehind();
+        return group.isExcluded() || !group.serves() || isBehind();
     }
 
     /**

@@ -5,10 +5,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.protobuf.Message;
 
-import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -16,23 +16,30 @@ import io.netty.channel.EventLoop;
 import io.quorate.api.Dispatcher;
 import io.quorate.api.LocalCall;
 import io.quorate.api.MethodSpec;
-import io.quorate.api.MethodSpecs;
-import io.quorate.auth.AccessControl.Port;
+import io.quorate.api.forward.ReplicaForwarder;
+import io.quorate.auth.SelectedKeyspace;
+import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.ApiError;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.etcd.Etcd;
+import io.quorate.etcd.EtcdElection;
+import io.quorate.etcd.EtcdLock;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.transport.RemoteEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.DumpKeysRequest;
+import io.quorate.v1.DumpLeasesRequest;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.OperationOutcome;
@@ -40,7 +47,10 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
+import io.quorate.v1.SkipRevisionsRequest;
 import io.quorate.wire.AuthorizationHeader;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.KeyspaceHeader;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,18 +82,17 @@ final class EtcdCall {
      */
     private static final long ATTEMPT_MILLIS = 2_000;
 
+    /** The timeout of a call that a replica serves. It is longer than that replica retries. */
+    private static final long FORWARDED_MILLIS = 60_000;
+
     /** The timeout of a call with a password. On a busy member, hashing may queue for seconds. */
     private static final long PASSWORD_MILLIS = 30_000;
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final Metadata.Key<String> NEEDS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-
     private final EtcdNode node;
-    private final Attributes connection;
-    private final Optional<String> authorization;
+    private final EtcdCaller client;
     private final Context context;
     private final CallMeter meter;
 
@@ -93,11 +102,9 @@ final class EtcdCall {
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
 
-    EtcdCall(
-            EtcdNode node, Attributes connection, Optional<String> authorization, Context context) {
+    EtcdCall(EtcdNode node, EtcdCaller client, Context context) {
         this.node = node;
-        this.connection = connection;
-        this.authorization = authorization;
+        this.client = client;
         this.context = context;
         this.meter = CallMeter.of(context);
     }
@@ -111,7 +118,7 @@ final class EtcdCall {
 
     /** A call for the same client that is not canceled when the client leaves. */
     EtcdCall detached() {
-        return new EtcdCall(node, connection, authorization, context.fork());
+        return new EtcdCall(node, client, context.fork());
     }
 
     EtcdNode node() {
@@ -138,24 +145,28 @@ final class EtcdCall {
         return applied(ofWrite).thenApply(header -> response.setHeader(header).build());
     }
 
-    /** The addresses and the certificate of the client. */
-    Attributes connection() {
-        return connection;
+    EtcdCaller client() {
+        return client;
     }
 
-    /** The headers of an inner call, which carry the client's credential. */
-    Metadata innerHeaders() {
-        var headers = new Metadata();
-        if (authorization.isPresent()) headers.put(AuthorizationHeader.KEY, authorization.get());
+    /** The headers of an inner call, which carry the client's credential and its keyspace. */
+    Metadata innerHeaders(MethodDescriptor<?, ?> method) {
+        Metadata headers = client.headers();
+        SelectedKeyspace keyspace = node.keyspace();
+        if (keyspace.isDefault() && !node.dispatcher().access().hasHomes()) return headers;
+        headers.put(KeyspaceHeader.KEY, keyspace.name());
+        if (client.needsLeader()) headers.put(ReplicaForwarder.NEEDS_LEADER, "true");
+        if (method.equals(ClusterGrpc.getStatusMethod()))
+            GroupHeader.addTo(headers, keyspace.group().value());
         return headers;
     }
 
     boolean isEncrypted() {
-        return RemoteEnd.of(connection).isEncrypted();
+        return client.remote().isEncrypted();
     }
 
     boolean hasCertificate() {
-        return !RemoteEnd.of(connection).fingerprints().isEmpty();
+        return !client.remote().fingerprints().isEmpty();
     }
 
     /** Ends this call and cancels its inner calls, once the client has left or has its response. */
@@ -213,7 +224,8 @@ final class EtcdCall {
 
         private InnerCall(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
             this.caller = caller;
-            this.call = new LocalCall<>(node.loop(), its, connection, method, List.of(), this);
+            this.call =
+                    new LocalCall<>(node.loop(), its, client.connection(), method, List.of(), this);
         }
 
         /** Starts the call at the dispatcher. The call may end before this method returns. */
@@ -223,8 +235,11 @@ final class EtcdCall {
                 return;
             }
             open.add(this);
-            var dispatcher = node.dispatcher().handler(Port.CLIENTS, call.getMethodDescriptor());
-            call.start(dispatcher, innerHeaders(), List.of(request));
+            MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+            call.start(
+                    node.dispatcher().handler(client.port(), EtcdMethods.spec(method)),
+                    innerHeaders(method),
+                    List.of(request));
         }
 
         void cancel() {
@@ -259,6 +274,31 @@ final class EtcdCall {
         return new InnerCall<>(method, more.apply(context), caller);
     }
 
+    /** Passes a unary call to a replica of the keyspace, which serves it as a whole. */
+    <Q, A extends Message> CompletableFuture<A> forward(MethodDescriptor<Q, A> method, Q request) {
+        return new Attempts<>(method, request, _ -> true, System.nanoTime())
+                .next()
+                .thenApply(this::withOwnMemberId);
+    }
+
+    /** Clients take the id in a header for that of the member which they have called. */
+    @SuppressWarnings("unchecked") // A message's builder builds the same type.
+    private <A extends Message> A withOwnMemberId(A response) {
+        var field = response.getDescriptorForType().findFieldByName("header");
+        var header =
+                ((Etcd.ResponseHeader) response.getField(field))
+                        .toBuilder().setMemberId(node.memberId());
+        return (A) response.toBuilder().setField(field, header.build()).build();
+    }
+
+    /** Passes a stream to a replica of the keyspace. If that moves or dies, the client resumes. */
+    <Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> stream) {
+        MethodDescriptor<Q, A> method = stream.getMethodDescriptor();
+        return node.dispatcher()
+                .<Q, A>handler(client.port(), EtcdMethods.spec(method))
+                .startCall(stream, innerHeaders(method));
+    }
+
     /** Makes a unary call, and retries after a transient failure where that is safe. */
     <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
         return new Attempts<>(method, request, _ -> true, System.nanoTime()).next();
@@ -291,7 +331,7 @@ final class EtcdCall {
      * Makes a call, and retries transient failures. Reads responses until the call ends or {@code
      * goesOn} returns false, and completes with the last response.
      */
-    private final class Attempts<Q extends Message, A> implements LocalCall.Caller<A> {
+    private final class Attempts<Q, A> implements LocalCall.Caller<A> {
 
         private final MethodDescriptor<Q, A> method;
         private final Q request;
@@ -319,12 +359,19 @@ final class EtcdCall {
 
         /** One attempt's timeout. Empty for reads, which are local and have their own timeout. */
         private Optional<Long> timeoutMillis() {
+            // The replica that gets a forwarded call limits its attempts itself.
+            if (EtcdMethods.isForwarded(method))
+                return request instanceof EtcdLock.LockRequest
+                                || request instanceof EtcdElection.CampaignRequest
+                        ? Optional.empty()
+                        : Optional.of(FORWARDED_MILLIS);
             return switch (request) {
                 case GetRequest _, RangeRequest _ -> Optional.empty();
                 case AddUserRequest _, SetPasswordRequest _, SignInRequest _ ->
                         Optional.of(PASSWORD_MILLIS);
                 case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
                 case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
+                case DumpKeysRequest _, DumpLeasesRequest _ -> Optional.of(FORWARDED_MILLIS);
                 default -> Optional.of(isIdempotent() ? ATTEMPT_MILLIS : RETRY_TIMEOUT_MILLIS);
             };
         }
@@ -341,7 +388,7 @@ final class EtcdCall {
         }
 
         private boolean isIdempotent() {
-            return MethodSpecs.of(method).is(MethodSpec.Trait.REPEATABLE);
+            return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE);
         }
 
         private void timeOut() {
@@ -371,11 +418,14 @@ final class EtcdCall {
             }
             ErrorDetail detail = GrpcErrors.detailOf(failure.get());
             boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
-            boolean isTransient = last.isEmpty() && mayPass(detail);
-            if (isTransient && node.first().isExcluded().getAsBoolean()) {
+            boolean isTransient =
+                    last.isEmpty()
+                            && (mayPass(detail)
+                                    || EtcdAvailability.isTurnedAway(failure.get().getStatus()));
+            if (isTransient && node.group().isExcluded()) {
                 result.completeExceptionally(EtcdAvailability.turnedAway());
             } else if (isTransient && hasTime) {
-                meter.holdAtLeast(request.getSerializedSize());
+                meter.holdAtLeast(RequestCost.bytesOf(request));
                 long pauseMillis = Math.max(RETRY_MILLIS, detail.getRetryAfterMs());
                 var _ = pause(pauseMillis).thenCompose(_ -> next());
             } else {
@@ -391,7 +441,10 @@ final class EtcdCall {
             if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
             return detail.getOutcome() == OperationOutcome.NOT_DONE
                     && switch (detail.getReason()) {
-                        case OVERLOADED -> request instanceof RangeRequest || detail.getKeyLocked();
+                        case OVERLOADED ->
+                                request instanceof RangeRequest
+                                        || request instanceof DumpKeysRequest
+                                        || detail.getKeyLocked();
                         case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
                         default -> false;
                     };
@@ -400,13 +453,13 @@ final class EtcdCall {
 
     /** Whether a client wants its call to fail while this member has no leader. */
     static boolean needsLeader(Metadata headers) {
-        return "true".equals(headers.get(NEEDS_LEADER));
+        return "true".equals(headers.get(ReplicaForwarder.NEEDS_LEADER));
     }
 
     /** Whether an operation that started at this time may still be retried. */
     boolean mayRetry(long startNanos) {
         return !hasEnded()
-                && !node.first().isFenced().getAsBoolean()
+                && !node.group().isFenced()
                 && System.nanoTime() - startNanos < MILLISECONDS.toNanos(RETRY_TIMEOUT_MILLIS);
     }
 
@@ -423,7 +476,7 @@ final class EtcdCall {
 
     private CompletableFuture<Boolean> catchUp() {
         var isCurrent = new CompletableFuture<Boolean>();
-        node.sync().catchUp(isCurrent::complete);
+        node.group().sync.catchUp(isCurrent::complete);
         return isCurrent;
     }
 
@@ -437,7 +490,8 @@ final class EtcdCall {
                 .thenCompose(
                         hasSucceeded -> {
                             if (hasSucceeded) return completedFuture(null);
-                            if (!mayRetry(startNanos)) throw tooLate.exception();
+                            if (!mayRetry(startNanos) || !node.group().serves())
+                                throw tooLate.exception();
                             return pause(RETRY_MILLIS)
                                     .thenCompose(_ -> await(wait, tooLate, startNanos));
                         });
@@ -459,13 +513,14 @@ final class EtcdCall {
      * wait fails, as during an election or when this node lags. The write stays committed.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        if (node.revision() >= revision) return completedFuture(true);
+        // Once the replica has moved away, the next calls go to the leader, which has the write.
+        if (node.revision() >= revision || !node.group().serves()) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
                 ReadCallback.of(
                         (_, _) -> node.loop().execute(() -> isApplied.complete(true)),
                         _ -> isApplied.complete(false));
-        node.first().mailbox().post(new ReplicaInput.ReadAtLeast(revision, callback));
+        node.group().mailbox.post(new ReplicaInput.ReadAtLeast(revision, callback));
         return isApplied;
     }
 
@@ -482,8 +537,8 @@ final class EtcdCall {
 
     /**
      * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
-     * "no revision". If the store is empty, this creates revision 1 by setting a limit of the
-     * default keyspace to the value that it already has.
+     * "no revision". An empty group 1 gets revision 1 by setting a limit of the default keyspace to
+     * the value that it already has. Another group skips to it, unless the caller may only read.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node.revision() > 0) return completedFuture(null);
@@ -492,6 +547,14 @@ final class EtcdCall {
 
     private CompletableFuture<Void> createFirstRevision() {
         if (node.revision() > 0) return completedFuture(null);
+        if (!node.group().id.isFirst()) {
+            var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();
+            var skipped =
+                    ask(HistoryGrpc.getSkipRevisionsMethod(), skip)
+                            .thenCompose(done -> applied(done.getHeader()));
+            return EtcdErrors.recover(skipped, ErrorReason.PERMISSION_DENIED, this::header)
+                    .thenAccept(_ -> {});
+        }
         // A no-op write that creates revision 1: it removes a key limit that was never set.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);

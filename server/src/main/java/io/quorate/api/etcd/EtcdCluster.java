@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import static java.util.function.Predicate.not;
 
+import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.ClusterGrpc;
@@ -20,8 +21,10 @@ import io.quorate.v1.StatusResponse;
 import io.quorate.v1.TransferLeadershipRequest;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /** The calls of etcd's Cluster and Maintenance services. Runs on the event loop. */
@@ -36,13 +39,17 @@ final class EtcdCluster {
 
     /**
      * Lists the members, even for an unauthenticated caller, because Patroni asks before it signs
-     * in. Such a caller gets no peer addresses.
+     * in. Such a caller gets no peer addresses, nor does a tenant.
      */
     static CompletableFuture<Etcd.MembersResponse> members(EtcdCall call) {
+        Optional<String> port = call.client().portKeyspace();
+        Supplier<List<Member>> addresses = () -> call.node().membership().members().apply(port);
+        if (port.isPresent() || !call.node().keyspace().isDefault())
+            return CompletableFuture.completedFuture(members(call, addresses.get()));
         return EtcdErrors.recover(
                         status(call).thenApply(StatusResponse::getMembersList),
                         ErrorReason.UNAUTHENTICATED,
-                        call.node().first().members())
+                        addresses)
                 .thenApply(members -> members(call, members));
     }
 
@@ -133,6 +140,7 @@ final class EtcdCluster {
                                             .setRaftTerm(status.getHeader().getTerm())
                                             .setIsLearner(status.getRole() == Role.LEARNER)
                                             .addAllErrors(status.getProblemsList());
+                            if (isFull(call)) response.addErrors("alarm:NOSPACE");
                             if (status.getLeader().isEmpty())
                                 response.addErrors(EtcdError.NO_LEADER.status().getDescription());
                             else response.setLeader(EtcdNode.memberId(status.getLeader()));
@@ -148,13 +156,19 @@ final class EtcdCluster {
                 .thenApply(
                         groups -> {
                             var response = Etcd.AlarmResponse.newBuilder().setHeader(call.header());
-                            if (groups.getCannotWrite()
+                            if ((groups.getCannotWrite() || isFull(call))
                                     && request.getAction() == Etcd.AlarmRequest.AlarmAction.GET)
                                 response.addAlarmsBuilder()
                                         .setMemberID(call.node().memberId())
                                         .setAlarm(Etcd.AlarmType.NOSPACE);
                             return response.build();
                         });
+    }
+
+    /** Whether a tenant is at its quota. */
+    private static boolean isFull(EtcdCall call) {
+        SelectedKeyspace keyspace = call.node().keyspace();
+        return !keyspace.isDefault() && call.node().group().state.keyspaces().isFull(keyspace.id());
     }
 
     /** Does nothing, because RocksDB reclaims space by itself. */
@@ -175,7 +189,7 @@ final class EtcdCluster {
         return call.read(KvGrpc.getRangeMethod(), all, add)
                 .thenApply(
                         _ -> {
-                            long compacted = call.node().first().state().compactedRevision();
+                            long compacted = call.node().group().state.compactedRevision();
                             return Etcd.HashKVResponse.newBuilder()
                                     .setHeader(call.header())
                                     .setHash((int) checksum.getValue())

@@ -10,6 +10,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.quorate.api.forward.ReplicaForwarder;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.auth.CallerHeader;
 import io.quorate.call.ApiError;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
@@ -28,7 +31,7 @@ import java.util.function.Supplier;
  *
  * @param isExcluded whether this node was removed from the cluster, or has lost its disk
  */
-record EtcdErrors(BooleanSupplier isExcluded) implements ServerInterceptor {
+record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterceptor {
 
     /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
     private static final Set<String> REPEATABLE =
@@ -53,7 +56,9 @@ record EtcdErrors(BooleanSupplier isExcluded) implements ServerInterceptor {
                     @Override
                     public void close(Status status, Metadata trailers) {
                         Status ofEtcd = translate(method, headers, meter, status, trailers);
-                        super.close(ofEtcd, new Metadata());
+                        var none = new Metadata();
+                        if (port != Port.CLIENTS) none.put(ReplicaForwarder.ANSWERED, "");
+                        super.close(ofEtcd, none);
                     }
                 };
         return next.startCall(translated, headers);
@@ -109,7 +114,7 @@ record EtcdErrors(BooleanSupplier isExcluded) implements ServerInterceptor {
     }
 
     static EtcdError unauthenticated(Metadata headers) {
-        return EtcdCall.authorization(headers).isPresent()
+        return EtcdCall.authorization(headers).isPresent() || headers.containsKey(CallerHeader.KEY)
                 ? EtcdError.INVALID_TOKEN
                 : EtcdError.NO_USER;
     }

@@ -34,7 +34,8 @@ final class EtcdGet extends ServerCall<GetRequest, GetResponse> {
 
     /** Starts the read. It may end before this method returns. */
     void start(ServerCallHandler<GetRequest, GetResponse> dispatcher) {
-        Listener<GetRequest> service = dispatcher.startCall(this, call.innerHeaders());
+        Listener<GetRequest> service =
+                dispatcher.startCall(this, call.innerHeaders(getMethodDescriptor()));
         call.onEnd(
                 () -> {
                     if (isClosed) service.onComplete();
@@ -77,7 +78,7 @@ final class EtcdGet extends ServerCall<GetRequest, GetResponse> {
 
     @Override
     public Attributes getAttributes() {
-        return call.connection();
+        return call.client().connection();
     }
 
     @Override

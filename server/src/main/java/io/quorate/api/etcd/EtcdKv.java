@@ -17,6 +17,9 @@ import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,11 +30,19 @@ final class EtcdKv {
 
     private static final long REMOVAL_POLL_MILLIS = 100;
 
-    private final EtcdRanges ranges = new EtcdRanges();
-    private final ServerCallHandler<GetRequest, GetResponse> gets;
+    /** Each group has its own, so that a tenant's large lists delay no other's. */
+    private final Map<EtcdGroup, EtcdRanges> ranges = new WeakHashMap<>();
+
+    private final Map<Port, ServerCallHandler<GetRequest, GetResponse>> gets =
+            new EnumMap<>(Port.class);
 
     EtcdKv(Dispatcher dispatcher) {
-        this.gets = dispatcher.handler(Port.CLIENTS, KvGrpc.getGetMethod());
+        for (Port port : Port.values())
+            gets.put(port, dispatcher.handler(port, KvGrpc.getGetMethod()));
+    }
+
+    private EtcdRanges ranges(EtcdCall call) {
+        return ranges.computeIfAbsent(call.node().group(), _ -> new EtcdRanges());
     }
 
     void range(
@@ -39,12 +50,12 @@ final class EtcdKv {
         EtcdCall call = unary.call;
         RangeQuery query = RangeQuery.of(request);
         if (query.isGet() && !query.isOfPast() && call.isAdmittedNow())
-            new EtcdGet(unary, query).start(gets);
-        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges.range(call, query)));
+            new EtcdGet(unary, query).start(gets.get(call.client().port()));
+        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges(call).range(call, query)));
     }
 
     CompletableFuture<Etcd.TxnResponse> txn(EtcdCall call, Etcd.TxnRequest request) {
-        return EtcdTxn.run(call, ranges, request);
+        return EtcdTxn.run(call, ranges(call), request);
     }
 
     CompletableFuture<Etcd.PutResponse> put(EtcdCall call, Etcd.PutRequest request) {
@@ -107,6 +118,9 @@ final class EtcdKv {
 
     CompletableFuture<Etcd.CompactionResponse> compact(
             EtcdCall call, Etcd.CompactionRequest request) {
+        // Group 1's history is that of other keyspaces too.
+        if (!call.node().keyspace().isDefault() && call.node().group().id.isFirst())
+            throw EtcdError.DENIED.exception();
         if (request.getRevision() < 1) throw EtcdError.COMPACTED.exception();
         var compact = CompactRequest.newBuilder().setRevision(request.getRevision()).build();
         var response = Etcd.CompactionResponse.newBuilder();

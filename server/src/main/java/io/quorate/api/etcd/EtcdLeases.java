@@ -15,7 +15,6 @@ import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
-import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.table.LeaseRows;
@@ -143,12 +142,13 @@ final class EtcdLeases {
         EventLoop loop = call.node().loop();
         var failure =
                 Observers.ofFailure(why -> loop.execute(() -> found.completeExceptionally(why)));
-        ViewReads reads = call.node().first().reads();
+        ViewReads reads = call.node().group().reads;
+        int keyspace = call.node().keyspace().id();
         reads.query(
-                Keyspaces.DEFAULT,
+                keyspace,
                 (_, _) -> Access.ALLOWED,
                 failure,
-                view -> LeaseRows.keys(view, lease, Keyspaces.DEFAULT, Limits.ENTRY_KEY_BYTES_MAX),
+                view -> LeaseRows.keys(view, lease, keyspace, Limits.ENTRY_KEY_BYTES_MAX),
                 (_, keys) -> loop.execute(() -> found.complete(keys)));
         return found.thenCompose(
                 all -> {

@@ -4,26 +4,46 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.EventLoop;
 import io.quorate.api.Dispatcher;
-import io.quorate.auth.RightsSync;
+import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.memory.ResponseBudget;
+import io.quorate.core.SplitMix64;
 import io.quorate.etcd.Etcd;
 
 import java.util.UUID;
 
 /**
- * The state that all etcd API calls on this node share. {@code first} is the metadata group, which
- * also stores the default keyspace.
+ * This node as the etcd calls of one keyspace see it.
+ *
+ * @param first the metadata group, which has the users
+ * @param group the keyspace's group; the metadata group if this node does not serve that
  */
 record EtcdNode(
         EventLoop loop,
         Dispatcher dispatcher,
-        EtcdApi.FirstGroup first,
-        RightsSync sync,
-        EtcdAvailability availability,
+        EtcdApi.Membership membership,
+        EtcdGroup first,
+        EtcdGroup group,
+        SelectedKeyspace keyspace,
         ResponseBudget responses,
         long clusterId,
         long memberId,
         String version) {
+
+    /** This node for another keyspace. Each is a cluster of its own, with its own id. */
+    EtcdNode in(SelectedKeyspace other, EtcdGroup its) {
+        long id = other.isDefault() ? clusterId : SplitMix64.mix(clusterId + other.id());
+        return new EtcdNode(
+                loop, dispatcher, membership, first, its, other, responses, id, memberId, version);
+    }
+
+    /** Whether this node serves the keyspace's group. If not, it forwards calls to a replica. */
+    boolean isLocal() {
+        return group.id.equals(keyspace.group());
+    }
+
+    EtcdAvailability availability() {
+        return group.availability();
+    }
 
     /** The numeric etcd id for a member's name. It is never 0, which means none. */
     static long memberId(String name) {
@@ -32,7 +52,7 @@ record EtcdNode(
 
     /** The revision that this node has applied. */
     long revision() {
-        return first.state().revision();
+        return isLocal() ? group.state.revision() : 0;
     }
 
     Etcd.ResponseHeader header() {
@@ -45,7 +65,7 @@ record EtcdNode(
                 .setClusterId(clusterId)
                 .setMemberId(memberId)
                 .setRevision(Math.max(1, revision))
-                .setRaftTerm(first.engine().round())
+                .setRaftTerm(isLocal() ? group.engine.round() : 0)
                 .build();
     }
 }

@@ -96,7 +96,7 @@ final class EtcdTxn {
      * Outside transactions, etcd does not make this check.
      */
     private boolean isBeforeHistory(long revision) {
-        return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);
+        return revision < (call.node().group().state.compactedRevision() == 0 ? -1 : 0);
     }
 
     private CompletableFuture<TxnStep> complete(TxnStep.Put step) {

@@ -117,7 +117,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return !isCreated
                 && refusal.getReason() == ErrorReason.NOT_CONFIRMED
                 && !stream.waitsForLeader()
-                && node.first().mayGetLeader()
+                && node.group().mayGetLeader()
                 && call.mayRetry(startNanos);
     }
 

@@ -249,7 +249,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /** Whether watches stay open without a leader: as in etcd, unless the client requires one. */
     boolean waitsForLeader() {
-        return !needsLeader && node.first().mayGetLeader();
+        return !needsLeader && node.group().mayGetLeader();
     }
 
     EtcdError unauthenticated() {

@@ -49,6 +49,10 @@ final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest
     @Override
     public void onNext(Etcd.LeaseKeepAliveRequest request) {
         isRequested = false;
+        if (!call.node().group().serves()) {
+            call.fail(responses, EtcdAvailability.turnedAway());
+            return;
+        }
         inFlight.add(EtcdLeases.keepAlive(call, request));
         call.whenDone(inFlight.getLast(), responses, this::next);
         next();

@@ -41,7 +41,7 @@ final class LargeDelete {
     }
 
     static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
-        if (call.node().first().state().clusterVersion() < ClusterVersion.WITH_HIGHER_LIMITS)
+        if (call.node().first().state.clusterVersion() < ClusterVersion.WITH_HIGHER_LIMITS)
             return inParts(call, range);
         var bulk = DeleteRequest.newBuilder().setRange(range).setBulk(true).build();
         return call.ask(KvGrpc.getDeleteMethod(), bulk)

@@ -71,6 +71,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     ForwardedCall(
             ForwardingChannels channels,
             ServerCall<Q, A> client,
+            Metadata passed,
             ForwardingChannels.Target target,
             GrpcErrors failures,
             Supplier<StatusRuntimeException> unreachable) {
@@ -87,6 +88,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         this.connectTimer =
                 loop.schedule(this::checkConnected, CONNECT_MILLIS_MAX, TimeUnit.MILLISECONDS);
         Metadata headers = channels.newHeaders();
+        headers.merge(passed);
         GroupHeader.addTo(headers, failures.group().value());
         Permit.ofCall().addTo(headers);
         leader.start(this.new ResponseListener(), headers);
@@ -193,7 +195,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
             Responses.refuse(client, unreachable.get());
         } else if (hidesRedirects && isRedirect(status, trailers)) {
             Responses.refuse(client, failures.of(new Failure.NotLeader(Optional.empty())));
-        } else if (status.isOk() || isTyped(status, trailers)) {
+        } else if (status.isOk()
+                || trailers.containsKey(ReplicaForwarder.ANSWERED)
+                || isTyped(status, trailers)) {
             client.close(status, trailers);
         } else {
             Responses.refuse(client, refusal(status));

@@ -1,5 +1,6 @@
 package io.quorate.api.forward;
 
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.GrpcErrors;
@@ -43,7 +44,9 @@ public final class LeaderForwarder {
         if (leader.isEmpty()) return Optional.empty();
         Supplier<StatusRuntimeException> unreachable =
                 () -> failures.of(new Failure.NotLeader(Optional.of(leader.get().leader())));
-        var forwarded = new ForwardedCall<>(channels, call, leader.get(), failures, unreachable);
+        var forwarded =
+                new ForwardedCall<>(
+                        channels, call, new Metadata(), leader.get(), failures, unreachable);
         streams.track(forwarded);
         return Optional.of(forwarded);
     }

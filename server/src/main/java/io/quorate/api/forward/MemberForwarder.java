@@ -37,6 +37,6 @@ public record MemberForwarder(ForwardingChannels channels, NodeId self, Supplier
         Supplier<StatusRuntimeException> unreachable =
                 () -> ApiError.MEMBER_UNREACHABLE.notDone(self + " cannot reach " + member);
         var target = members.get().find(member).flatMap(channels::to).orElseThrow(unreachable);
-        return new ForwardedCall<>(channels, call, target, ofGroup, unreachable);
+        return new ForwardedCall<>(channels, call, new Metadata(), target, ofGroup, unreachable);
     }
 }

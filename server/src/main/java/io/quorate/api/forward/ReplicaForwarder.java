@@ -1,5 +1,6 @@
 package io.quorate.api.forward;
 
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.GrpcErrors;
@@ -26,6 +27,16 @@ import java.util.function.Supplier;
  * site. Runs on the event loop.
  */
 public final class ReplicaForwarder {
+
+    /** The header by which a client of etcd asks for an error while there is no leader. */
+    public static final Metadata.Key<String> NEEDS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /**
+     * The trailer that marks an error of etcd's API as the replica's answer. They have no details.
+     */
+    public static final Metadata.Key<String> ANSWERED =
+            Metadata.Key.of("quorate-answered", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ForwardingChannels channels;
     private final NodeReports reports;
@@ -82,7 +93,7 @@ public final class ReplicaForwarder {
                                 .thenComparing(node -> !known.of(node).equals(known.of(self))));
     }
 
-    private Optional<NodeId> leader(GroupId group, ReplicaSet replicas) {
+    public Optional<NodeId> leader(GroupId group, ReplicaSet replicas) {
         return reports.leader(group, replicas)
                 .map(NodeReports.Leader::node)
                 .filter(node -> connected.apply(node).isPresent());
@@ -91,10 +102,15 @@ public final class ReplicaForwarder {
     /**
      * Begins to forward a call. Throws a gRPC error if that cannot be done.
      *
+     * @param passed the client's headers that the replica needs
      * @param isRead whether the call changes nothing
      */
     public <Q, A> ServerCall.Listener<Q> forward(
-            ServerCall<Q, A> call, boolean isRead, ReplicaSet replicas, GrpcErrors ofGroup) {
+            ServerCall<Q, A> call,
+            Metadata passed,
+            boolean isRead,
+            ReplicaSet replicas,
+            GrpcErrors ofGroup) {
         if (streams.isStopping()) throw ofGroup.of(new Failure.ShuttingDown());
         Supplier<StatusRuntimeException> unreachable =
                 () ->
@@ -108,7 +124,7 @@ public final class ReplicaForwarder {
                         .findFirst()
                         .flatMap(channels::to)
                         .orElseThrow(unreachable);
-        var forwarded = new ForwardedCall<>(channels, call, target, ofGroup, unreachable);
+        var forwarded = new ForwardedCall<>(channels, call, passed, target, ofGroup, unreachable);
         forwarded.hideRedirects();
         if (isRead) forwarded.markAsRead();
         streams.track(forwarded);

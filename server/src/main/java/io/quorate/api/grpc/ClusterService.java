@@ -56,7 +56,10 @@ record ClusterService(GroupContext group, StatusBuilder description, MembershipS
             Permit permit, KeyValueMachine state, ReplicaPosition position) {
         StatusResponse status = description.of(group.mailbox().status(), state, position);
         Access access = permit.authorize(state, user -> user.has(Right.OBSERVE));
-        return access == Access.ALLOWED ? status : StatusBuilder.withoutDetails(status);
+        if (access == Access.ALLOWED) return status;
+        boolean isTenant =
+                permit.authorize(state, user -> !user.user().hasHome()) != Access.ALLOWED;
+        return StatusBuilder.withoutDetails(isTenant ? description.forTenant(status) : status);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.GroupCalls;
 import io.quorate.api.etcd.EtcdApi;
+import io.quorate.api.etcd.EtcdGroup;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.group.GroupContext;
@@ -197,12 +198,18 @@ final class GroupServices {
         context.read(level, call, (_, at) -> then.accept(context.headers().ofRead(at, level)));
     }
 
-    EtcdApi.FirstGroup forEtcd(ServedGroup first) {
-        return new EtcdApi.FirstGroup(
-                first.state(),
-                first.engineView(),
-                first.mailbox(),
+    EtcdGroup.Replica forEtcd(ServedGroup group) {
+        return new EtcdGroup.Replica(
+                group.id(),
+                group.state(),
+                group.engineView(),
+                group.mailbox(),
                 context.reads(),
+                calls.serves());
+    }
+
+    EtcdApi.Membership membership() {
+        return new EtcdApi.Membership(
                 description::clientAddresses,
                 () -> node.localGroups().standby().fence().isPresent(),
                 () -> node.links().isRemoved() || node.lostDisk().isPresent());

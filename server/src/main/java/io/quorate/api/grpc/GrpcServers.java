@@ -7,6 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.ServiceDescriptor;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
@@ -25,6 +26,8 @@ import io.quorate.api.MethodSpecs;
 import io.quorate.api.Multiplexer;
 import io.quorate.api.Router;
 import io.quorate.api.etcd.EtcdApi;
+import io.quorate.api.etcd.EtcdMethods;
+import io.quorate.api.etcd.KeyspacePorts;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.MemberForwarder;
 import io.quorate.api.forward.ReplicaForwarder;
@@ -67,6 +70,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -139,6 +143,7 @@ public final class GrpcServers {
     /**
      * Creates the servers without listening yet.
      *
+     * @param etcdListen more client addresses, each of which serves etcd's API for one keyspace
      * @param mailboxes receive the peers' messages
      * @param connectionsMax the limit on clients' connections
      * @param hosts the names by which clients of the HTTP API may know this node
@@ -147,6 +152,7 @@ public final class GrpcServers {
     public GrpcServers(
             ServiceContext context,
             InetSocketAddress clientListen,
+            Map<String, InetSocketAddress> etcdListen,
             InetSocketAddress peerListen,
             NodeTls tls,
             Mailboxes mailboxes,
@@ -186,7 +192,8 @@ public final class GrpcServers {
         groups = newRouter(ofNode);
         var dispatcher = new Dispatcher(newHeaderChecks(errors), access, groups);
         var responses = memory.responses();
-        etcd = new EtcdApi(loop, links.self(), dispatcher, access.sync(), responses, etcdVersion);
+        var keyspacePorts = new KeyspacePorts(etcdListen);
+        etcd = new EtcdApi(loop, links.self(), dispatcher, keyspacePorts, responses, etcdVersion);
 
         List<ServiceDescriptor> own = new ArrayList<>(MethodSpecs.SERVICES);
         ofNode.forEach(service -> own.add(service.getServiceDescriptor()));
@@ -194,18 +201,27 @@ public final class GrpcServers {
         List<ServerServiceDefinition> clientServices = new ArrayList<>();
         for (ServiceDescriptor service : own) {
             var bound = dispatcher.bind(AccessControl.Port.CLIENTS, service);
-            clientServices.add(ServerInterceptors.interceptForward(bound, limiters));
+            boolean isHealth = service.getName().equals(HealthGrpc.SERVICE_NAME);
+            clientServices.add(
+                    ServerInterceptors.intercept(
+                            ServerInterceptors.interceptForward(bound, limiters),
+                            isHealth ? etcd.healthOfTenants() : keyspacePorts));
         }
-        var etcdMemoryLimiter = new MemoryLimiter(memory, errors, EtcdApi::isReadOnly);
+        var etcdMemoryLimiter = new MemoryLimiter(memory, errors, EtcdMethods::isReadOnly);
         clientServices.addAll(
-                etcd.services(List.of(limiterOfUndispatched(access), etcdMemoryLimiter)));
+                etcd.services(
+                        AccessControl.Port.CLIENTS,
+                        List.of(limiterOfUndispatched(access), etcdMemoryLimiter)));
         clientServices.replaceAll(RequestMarshaller::useIn);
         ServerStreamTracer.Factory metering = CallMeter.factory(memory, loop);
         localClient = new LocalClient(loop, clientServices, List.of(tracing, metering));
         multiplexer = new Multiplexer(localClient, errors);
         var multiplexed =
                 ServerInterceptors.interceptForward(
-                        multiplexer.service(), limiterOfUndispatched(access), memoryLimiter);
+                        multiplexer.service(),
+                        keyspacePorts,
+                        limiterOfUndispatched(access),
+                        memoryLimiter);
         clientServices.add(RequestMarshaller.useIn(multiplexed));
         gateway =
                 new HttpGateway(
@@ -215,7 +231,7 @@ public final class GrpcServers {
                         hosts,
                         etcdVersion,
                         etcd::isCatchingUp);
-        clients =
+        NettyServerBuilder clientBuilder =
                 builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
@@ -223,8 +239,9 @@ public final class GrpcServers {
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(metering)
                         .intercept(streams)
-                        .addServices(clientServices)
-                        .build();
+                        .addServices(clientServices);
+        etcdListen.values().forEach(clientBuilder::addListenAddress);
+        clients = clientBuilder.build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);
         readAheadLimiter = new InboundBufferLimiter(streams, memory.responses(), loop);
@@ -251,6 +268,10 @@ public final class GrpcServers {
             peerBuilder.addService(
                     ServerInterceptors.interceptForward(forwarded, streams, memoryLimiter));
         }
+        for (ServerServiceDefinition service :
+                etcd.services(
+                        AccessControl.Port.FORWARDED_ETCD, List.of(streams, etcdMemoryLimiter)))
+            peerBuilder.addService(RequestMarshaller.useIn(service));
         peers = peerBuilder.build();
         updateHealth();
     }
@@ -365,7 +386,8 @@ public final class GrpcServers {
         var services = new GroupServices(context, channels, events, group);
         if (services.root.isPresent()) root = services.root;
         groups.add(group.id(), services.calls);
-        if (group.id().isFirst()) etcd.serve(services.forEtcd(group));
+        if (group.id().isFirst()) etcd.serveFirst(services.forEtcd(group), services.membership());
+        else etcd.serve(services.forEtcd(group));
     }
 
     /** Starts serving a ring. Call on the event loop. */
@@ -375,6 +397,7 @@ public final class GrpcServers {
 
     /** Stops serving a group that was deleted or has moved. Call on the event loop. */
     public void drop(GroupId group) {
+        etcd.drop(group);
         groups.remove(group);
         context.access().remove(group);
     }

@@ -27,6 +27,7 @@ import io.quorate.wire.BuildCommit;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Builds the status response, which describes this node and its cluster. */
 record StatusBuilder(
@@ -78,12 +79,27 @@ record StatusBuilder(
         return plain.build();
     }
 
-    /** The members' names and client addresses, and nothing else. */
-    List<Member> clientAddresses() {
+    /** The status for a tenant, without the sizes that would show it the load of others. */
+    StatusResponse forTenant(StatusResponse status) {
+        StatusResponse.Builder own = status.toBuilder().clearJournalBytes().clearJournalSyncUs();
+        if (group.id().isFirst()) own.clearStoreBytes();
+        return own.build();
+    }
+
+    /**
+     * The members' names and client addresses, and nothing else.
+     *
+     * @param port the keyspace whose own ports are wanted. Members without one have no address
+     */
+    List<Member> clientAddresses(Optional<String> port) {
         List<Member> members = new ArrayList<>();
         for (var member : group.engineView().members().members()) {
             var wire = Member.newBuilder().setId(member.id().name());
-            members.add(wire.setClientAddress(clientAddress(member.id())).build());
+            String address =
+                    port.isEmpty()
+                            ? clientAddress(member.id())
+                            : links.directory().etcdAddress(member.id(), port.get()).orElse("");
+            members.add(wire.setClientAddress(address).build());
         }
         return members;
     }

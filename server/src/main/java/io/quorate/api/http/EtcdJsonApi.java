@@ -27,6 +27,7 @@ import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.LockGrpc;
 import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
+import io.quorate.wire.KeyspaceHeader;
 
 import java.util.List;
 import java.util.Map;
@@ -136,16 +137,20 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
                 HttpApi.header(request, "grpc-timeout").stream()
                         .mapToLong(EtcdJsonApi::nanos)
                         .findAny();
+        List<Q> messages = requests.stream().map(type.getMessageClass()::cast).toList();
+        return new Call<>(
+                new LocalClient.Request<>(method, headers(request), timeoutNanos, messages),
+                new Results<>(method, new RangeWriter()));
+    }
+
+    private static Metadata headers(HttpRequest request) {
         Metadata headers = HttpApi.withCredential(request);
-        for (String name : List.of("token", "hasleader")) {
+        for (String name : List.of("token", "hasleader", KeyspaceHeader.KEY.name())) {
             var key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
             HttpApi.header(request, "grpc-metadata-" + name)
                     .ifPresent(its -> headers.put(key, its));
         }
-        List<Q> messages = requests.stream().map(type.getMessageClass()::cast).toList();
-        return new Call<>(
-                new LocalClient.Request<>(method, headers, timeoutNanos, messages),
-                new Results<>(method, new RangeWriter()));
+        return headers;
     }
 
     private static long nanos(String timeout) {
@@ -259,7 +264,7 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
         var check = List.of(HealthCheckRequest.getDefaultInstance());
         return new Call<>(
                 new LocalClient.Request<>(
-                        HealthGrpc.getCheckMethod(), new Metadata(), OptionalLong.empty(), check),
+                        HealthGrpc.getCheckMethod(), headers(request), OptionalLong.empty(), check),
                 new Probe(isVersion, isSerializable, isCatchingUp.getAsBoolean(), version));
     }
 

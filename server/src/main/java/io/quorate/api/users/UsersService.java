@@ -3,9 +3,16 @@ package io.quorate.api.users;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Permit;
 import io.quorate.auth.Secrets;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.Requests;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.User;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AccountsResponse;
 import io.quorate.v1.AddUserRequest;
@@ -13,6 +20,7 @@ import io.quorate.v1.ApiKeyRequest;
 import io.quorate.v1.ListUsersRequest;
 import io.quorate.v1.ListUsersResponse;
 import io.quorate.v1.RevokeCertificateRequest;
+import io.quorate.v1.SetHomeRequest;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.UserDescription;
 import io.quorate.v1.UserRequest;
@@ -57,6 +65,32 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
     }
 
     @Override
+    public void setHome(SetHomeRequest request, StreamObserver<AccountsResponse> call) {
+        Permit permit = Permit.ofCall();
+        changes.read(
+                call,
+                (state, _) ->
+                        changes.submit(
+                                permit,
+                                new AccountChange.SetHome(
+                                        request.getName(), home(request.getKeyspace(), state)),
+                                call));
+    }
+
+    private static int home(String name, KeyValueMachine state) {
+        if (state.clusterVersion() < ClusterVersion.WITH_TENANTS)
+            throw GrpcErrors.unsupported(
+                    ClusterVersion.neededFor("a home", ClusterVersion.WITH_TENANTS) + "; not done");
+        if (name.isEmpty()) return User.NO_HOME;
+        Requests.check(Keyspaces.whyInvalidName(name));
+        Keyspace home =
+                state.keyspaces().named(name).orElseThrow(() -> KeyspaceErrors.notFound(name));
+        if (home.replication() == Keyspace.Replication.QUORUM)
+            throw KeyspaceErrors.needsConsensus("owner");
+        return home.id();
+    }
+
+    @Override
     public void createKey(ApiKeyRequest request, StreamObserver<AccountsResponse> call) {
         String secret = Secrets.newApiKey();
         var change =
@@ -81,23 +115,26 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
     public void list(ListUsersRequest request, StreamObserver<ListUsersResponse> call) {
         changes.read(
                 call,
-                (state, header) ->
-                        Responses.send(call, describe(state.accounts()).setHeader(header).build()));
+                (state, header) -> Responses.send(call, describe(state).setHeader(header).build()));
     }
 
-    public static ListUsersResponse.Builder describe(Accounts accounts) {
+    public static ListUsersResponse.Builder describe(KeyValueMachine state) {
+        Accounts accounts = state.accounts();
         var response =
                 ListUsersResponse.newBuilder()
                         .addAllRevokedCertificates(accounts.revokedCertificates());
         accounts.users().values().stream()
                 .sorted(Comparator.comparing(User::name))
-                .map(UsersService::describe)
+                .map(user -> describe(user, state))
                 .forEach(response::addUsers);
         return response;
     }
 
-    private static UserDescription describe(User user) {
-        return UserDescription.newBuilder()
+    private static UserDescription describe(User user, KeyValueMachine state) {
+        var described = UserDescription.newBuilder();
+        if (user.hasHome())
+            described.setHome(state.keyspaces().live(user.home()).map(Keyspace::name).orElse(""));
+        return described
                 .setName(user.name())
                 .addAllRoles(user.roles())
                 .setHasPassword(!user.passwordHash().isEmpty())

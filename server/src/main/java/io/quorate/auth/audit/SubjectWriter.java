@@ -7,8 +7,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
 import io.quorate.core.command.Keyspaces;
+import io.quorate.v1.DumpKeysRequest;
+import io.quorate.v1.DumpLeasesRequest;
 import io.quorate.v1.Fence;
 import io.quorate.v1.KeyRange;
+import io.quorate.v1.LoadRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRequest;
@@ -89,6 +92,9 @@ final class SubjectWriter {
                 keyspace(txn.getContext().getKeyspace());
                 details(txn.getTxn());
             }
+            case LoadRequest load -> keyspace(load.getContext().getKeyspace());
+            case DumpKeysRequest dump -> keyspace(dump.getContext().getKeyspace());
+            case DumpLeasesRequest dump -> keyspace(dump.getContext().getKeyspace());
             case Message other -> byFieldNames(other);
             default -> {}
         }

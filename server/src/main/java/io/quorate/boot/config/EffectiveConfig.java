@@ -74,6 +74,7 @@ final class EffectiveConfig {
             case NEW_CLUSTER_WAIT -> cluster.newClusterWait();
             case CLUSTER_NAME -> cluster.name();
             case CLIENT_LISTEN -> addresses.clientListen();
+            case ETCD_LISTEN -> addresses.etcdListen();
             case PEER_LISTEN -> addresses.peerListen();
             case HTTP_LISTEN -> addresses.httpListen();
             // Show port 0 as unset: the real port is known only once the node listens.

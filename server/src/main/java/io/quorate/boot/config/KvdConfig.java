@@ -95,6 +95,7 @@ public record KvdConfig(
      * Where this node listens, and where others connect.
      *
      * @param clientListen the address for clients; port 0 lets the system choose
+     * @param etcdListen the addresses that serve etcd's API for one keyspace, by its name
      * @param peerListen the address for the other members
      * @param httpListen the address for probes, metrics and the console; port 0 lets the system
      *     choose
@@ -103,10 +104,24 @@ public record KvdConfig(
      */
     public record Addresses(
             Address clientListen,
+            SortedMap<String, Address> etcdListen,
             Address peerListen,
             Address httpListen,
             Address advertiseClient,
-            SortedMap<NodeId, Address> movedTo) {}
+            SortedMap<NodeId, Address> movedTo) {
+
+        /** Where clients reach the keyspaces' ports. A wildcard gets the advertised client host. */
+        public Map<String, String> advertisedEtcd() {
+            var all = new TreeMap<String, String>();
+            etcdListen.forEach(
+                    (name, at) ->
+                            all.put(
+                                    name,
+                                    (at.isWildcard() ? at.withHost(advertiseClient.host()) : at)
+                                            .toString()));
+            return all;
+        }
+    }
 
     /**
      * The settings of the consensus engine.

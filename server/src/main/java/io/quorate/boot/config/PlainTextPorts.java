@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the ports that accept connections without TLS from other machines. */
 public final class PlainTextPorts {
@@ -46,7 +47,13 @@ public final class PlainTextPorts {
 
     private static Address address(KvdConfig config, Port port) {
         return switch (port) {
-            case CLIENT -> config.addresses().clientListen();
+            case CLIENT ->
+                    Stream.concat(
+                                    Stream.of(config.addresses().clientListen()),
+                                    config.addresses().etcdListen().values().stream())
+                            .filter(its -> !isLoopback(its))
+                            .findFirst()
+                            .orElse(config.addresses().clientListen());
             case PEER -> config.addresses().peerListen();
             case HTTP -> config.addresses().httpListen();
         };

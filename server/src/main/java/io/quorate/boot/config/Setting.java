@@ -91,6 +91,11 @@ enum Setting {
             "HOST:PORT",
             "127.0.0.1:7101",
             "The address where the node listens for clients. Port 0 lets the system choose."),
+    ETCD_LISTEN(
+            Group.ADDRESSES,
+            "KEYSPACE=HOST:PORT,...",
+            "More addresses for clients. Each serves only etcd's API, and only that"
+                    + " keyspace. Default: none."),
     PEER_LISTEN(
             Group.ADDRESSES,
             "HOST:PORT",

@@ -5,6 +5,7 @@ import static io.quorate.boot.config.Quantities.format;
 
 import io.quorate.boot.config.KvdConfig.LogLevel;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryRetention;
@@ -146,6 +147,23 @@ final class SettingParsers {
                     "names " + members.size() + " members; the most is " + Members.MEMBERS_MAX);
         }
         return Collections.unmodifiableSortedMap(members);
+    }
+
+    static SortedMap<String, Address> keyspacePorts(String text) throws InvalidSettingException {
+        SortedMap<String, Address> ports = new TreeMap<>();
+        for (String each : text.split(",", -1)) {
+            String[] parts = each.strip().split(" *= *", 2);
+            if (parts.length < 2 || Keyspaces.whyInvalidName(parts[0]).isPresent())
+                throw invalid(
+                        each.strip(), "is not KEYSPACE=HOST:PORT, as in events=127.0.0.1:7111");
+            Address address = address(parts[1]);
+            if (address.port() == 0) throw invalid(each.strip(), "needs a port other than 0");
+            if (ports.values().stream().anyMatch(other -> other.port() == address.port()))
+                throw new InvalidSettingException("has the port " + address.port() + " twice");
+            if (ports.putIfAbsent(parts[0], address) != null)
+                throw new InvalidSettingException("names " + parts[0] + " twice");
+        }
+        return Collections.unmodifiableSortedMap(ports);
     }
 
     static List<Address> addresses(String text) throws InvalidSettingException {

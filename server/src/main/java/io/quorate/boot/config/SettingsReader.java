@@ -318,14 +318,24 @@ final class SettingsReader {
         checkNoCollision(Setting.PEER_LISTEN, peer, Setting.CLIENT_LISTEN, client);
         checkNoCollision(Setting.HTTP_LISTEN, http, Setting.CLIENT_LISTEN, client);
         checkNoCollision(Setting.HTTP_LISTEN, http, Setting.PEER_LISTEN, peer);
+        SortedMap<String, Address> etcd =
+                read(Setting.ETCD_LISTEN, SettingParsers::keyspacePorts).orElseGet(TreeMap::new);
+        for (Address port : etcd.values()) {
+            // A call's keyspace is found by the port's number, whatever its host.
+            if (port.port() == client.port())
+                addProblem(Setting.ETCD_LISTEN, "has the port of --client-listen, " + port.port());
+            checkNoCollision(Setting.ETCD_LISTEN, port, Setting.PEER_LISTEN, peer);
+            checkNoCollision(Setting.ETCD_LISTEN, port, Setting.HTTP_LISTEN, http);
+        }
         if (!problems.isEmpty()) return Optional.empty();
+        etcd.values().forEach(port -> checkResolves(Setting.ETCD_LISTEN, port));
         checkResolves(Setting.CLIENT_LISTEN, client);
         checkResolves(Setting.PEER_LISTEN, peer);
         checkResolves(Setting.HTTP_LISTEN, http);
         Address reachable = client.isWildcard() ? client.withHost(member.host()) : client;
         var addresses =
                 new KvdConfig.Addresses(
-                        client, peer, http, advertiseClient.orElse(reachable), moved);
+                        client, etcd, peer, http, advertiseClient.orElse(reachable), moved);
         var alone = new TreeMap<>(Map.of(self, moved.containsKey(self) ? PEER_LISTEN : member));
         return Optional.of(new Network(addresses, members.orElse(alone)));
     }

@@ -1,6 +1,7 @@
 package io.quorate.boot.console;
 
 import io.quorate.adapter.metrics.GroupSample;
+import io.quorate.adapter.metrics.KeyspaceSample;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.core.NodeId;
@@ -35,6 +36,8 @@ record NodeStatsJson(NodeId self, JsonText json) {
         stats.topGroups().forEach(this::group);
         json.endList().end().list("rings");
         stats.rings().forEach(this::ring);
+        json.endList().list("tenants");
+        stats.keyspaces().forEach(this::tenant);
         json.endList()
                 .object("transactions")
                 .field("open", stats.txns().open().size())
@@ -103,6 +106,23 @@ record NodeStatsJson(NodeId self, JsonText json) {
                 .field("lag", group.lagEntries())
                 .field("storeBytes", group.storeBytes())
                 .end();
+    }
+
+    private void tenant(KeyspaceSample tenant) {
+        json.object().field("keyspace", tenant.name());
+        tenant.held()
+                .ifPresent(
+                        its ->
+                                json.field("keys", its.usage().keys())
+                                        .field("bytes", its.usage().bytes())
+                                        .field("bytesMax", its.limits().bytesMax()));
+        tenant.calls()
+                .ifPresent(
+                        its ->
+                                json.field("calls", its.count())
+                                        .field("timed", its.responses())
+                                        .field("seconds", its.seconds()));
+        json.end();
     }
 
     private void ring(RingSample ring) {

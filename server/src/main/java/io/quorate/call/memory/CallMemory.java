@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param streams the budget of open pipelines; each group takes a share
  * @param reads counts the store views and sorted ranges that long reads keep open
  * @param requests the budget for requests that have arrived
+ * @param groups each group's share of that budget
  * @param unauthenticatedCalls the number of open calls that are not yet authenticated
  * @param unauthenticatedRequests the separate budget for their requests
  * @param responses the budget for unsent responses
@@ -26,6 +27,7 @@ public record CallMemory(
         BudgetShare streams,
         OpenReads reads,
         RequestBudget requests,
+        GroupShares groups,
         AtomicInteger unauthenticatedCalls,
         RequestBudget unauthenticatedRequests,
         ResponseBudget responses,
@@ -109,12 +111,14 @@ public record CallMemory(
 
     private static CallMemory of(long requestBytesMax, long bufferBytesMax, long heapBytes) {
         var buffers = BufferAllocator.take();
+        var requests = new RequestBudget(requestBytesMax);
         return new CallMemory(
                 new AtomicInteger(),
                 (int) Math.min(Integer.MAX_VALUE, heapBytes / BYTES_PER_CALL),
                 BudgetShare.of(STREAMS_MAX),
                 new OpenReads(),
-                new RequestBudget(requestBytesMax),
+                requests,
+                new GroupShares(requests),
                 new AtomicInteger(),
                 new RequestBudget(
                         Math.max(BYTES_MIN, requestBytesMax / UNAUTHENTICATED_BYTES_DIVISOR)),

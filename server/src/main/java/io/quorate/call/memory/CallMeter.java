@@ -6,9 +6,12 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.quorate.call.CallListener;
+import io.quorate.core.engine.GroupId;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.v1.PipelineRequest;
 
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -40,6 +43,9 @@ public final class CallMeter extends ServerStreamTracer {
     private Runnable onOverload = () -> {};
     private Consumer<Status> onMalformed = _ -> {};
     private LongConsumer userResponseBytes = _ -> {};
+    private Optional<RequestBudget> share = Optional.empty();
+    private Consumer<Status> onClosed = _ -> {};
+    private boolean isOfTenant;
     private long unreadBytes;
     private int parsedBytes;
     private boolean isUnauthenticated;
@@ -123,7 +129,28 @@ public final class CallMeter extends ServerStreamTracer {
 
     /** The budget to which this call's requests are charged. */
     public RequestBudget budget() {
-        return isUnauthenticated ? memory.unauthenticatedRequests() : memory.requests();
+        return isUnauthenticated
+                ? memory.unauthenticatedRequests()
+                : share.orElse(memory.requests());
+    }
+
+    /** Charges this call's requests to its group's share from now on. Call on the event loop. */
+    public void chargeTo(GroupId group) {
+        if (group.isFirst() || share.isPresent() || isClosed) return;
+        budget().release(held.get());
+        share = Optional.of(memory.groups().requests(group));
+        var _ = budget().acquire(held.get());
+    }
+
+    /** Reports this call for a tenant when it ends, once even if it makes inner calls. */
+    public void countFor(String keyspace, CallListener calls, CallListener.Shape shape) {
+        if (isOfTenant) return;
+        isOfTenant = true;
+        long startNanos = System.nanoTime();
+        onClosed =
+                status ->
+                        calls.handledFor(
+                                keyspace, shape, status.isOk(), System.nanoTime() - startNanos);
     }
 
     /** Tells the service to end the call for lack of request memory. Call on the event loop. */
@@ -247,6 +274,7 @@ public final class CallMeter extends ServerStreamTracer {
         setUnauthenticated(false);
         isClosed = true;
         memory.calls().decrementAndGet();
+        onClosed.accept(status);
         if (unreadBytes > 0) userResponseBytes.accept(-unreadBytes);
     }
 }

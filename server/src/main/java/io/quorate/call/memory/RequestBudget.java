@@ -16,17 +16,47 @@ public final class RequestBudget {
      */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
+    /** A group may hold the budget divided by this, even if others have used the budget up. */
+    private static final int GUARANTEED_DIVISOR = 32;
+
     private final long bytesMax;
-    private final AtomicLong held = new AtomicLong();
-    private final LongAdder refused = new LongAdder();
+    private final AtomicLong held;
+    private final LongAdder refused;
+
+    /** The part of {@code held} that was charged through this share. */
+    private final AtomicLong own = new AtomicLong();
+
+    private final long guaranteed;
 
     RequestBudget(long bytesMax) {
+        this(bytesMax, new AtomicLong(), new LongAdder(), 0);
+    }
+
+    private RequestBudget(long bytesMax, AtomicLong held, LongAdder refused, long guaranteed) {
         this.bytesMax = bytesMax;
+        this.held = held;
+        this.refused = refused;
+        this.guaranteed = guaranteed;
+    }
+
+    /** A view of this budget for one group's calls, which keeps a little room for them. */
+    public RequestBudget newShare() {
+        return new RequestBudget(bytesMax, held, refused, bytesMax / GUARANTEED_DIVISOR);
     }
 
     /** Charges bytes until they are released. Over budget, still charges them but returns false. */
     public boolean acquire(long bytes) {
-        return held.addAndGet(bytes) <= bytesMax;
+        long all = held.addAndGet(bytes);
+        return isGuaranteed(bytes, all) || all <= bytesMax;
+    }
+
+    /** Charges the share, and returns whether it is within its guarantee and the margin. */
+    private boolean isGuaranteed(long bytes, long all) {
+        return guaranteed > 0 && own.addAndGet(bytes) <= guaranteed && isWithinMargin(all);
+    }
+
+    private boolean isWithinMargin(long all) {
+        return all - bytesMax <= bytesMax / 2;
     }
 
     /**
@@ -34,14 +64,16 @@ public final class RequestBudget {
      * This margin lets the largest valid batch fit when nothing else is charged.
      */
     boolean tryAcquireWhole(long bytes) {
-        long before = held.getAndAdd(bytes);
-        if (before <= bytesMax && before + bytes - bytesMax <= bytesMax / 2) return true;
+        long all = held.addAndGet(bytes);
+        if (isGuaranteed(bytes, all) || (all - bytes <= bytesMax && isWithinMargin(all)))
+            return true;
         release(bytes);
         return false;
     }
 
     public void release(long bytes) {
         held.addAndGet(-bytes);
+        if (guaranteed > 0) own.addAndGet(-bytes);
     }
 
     public long bytesMax() {

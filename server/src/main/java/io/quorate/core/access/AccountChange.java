@@ -32,6 +32,9 @@ public sealed interface AccountChange {
 
     record RevokeRole(String user, String role) implements AccountChange {}
 
+    /** Sets or clears a user's home. Setting one adds the user if it is missing. */
+    record SetHome(String user, int keyspace) implements AccountChange {}
+
     record AddKey(String user, String key, Bytes sha256) implements AccountChange {}
 
     record DeleteKey(String user, String key) implements AccountChange {}

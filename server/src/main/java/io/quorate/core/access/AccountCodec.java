@@ -29,6 +29,7 @@ public final class AccountCodec {
     private static final int REMOVE_GRANTS = 15;
     private static final int ADD_SIGNING_KEY = 16;
     private static final int ENABLE_OPENLY = 17;
+    private static final int SET_HOME = 18;
 
     private AccountCodec() {}
 
@@ -40,7 +41,12 @@ public final class AccountCodec {
         to.list(accounts.users().values(), user -> write(to, user));
         to.map(accounts.roles(), (name, grants) -> write(to.text(name), grants));
         to.list(accounts.revokedCertificates(), to::text);
-        return to.list(accounts.signingKeys(), to::sized).done();
+        to.list(accounts.signingKeys(), to::sized);
+        // Without homes, the encoding is that of the releases that know none.
+        List<User> owners = accounts.users().values().stream().filter(User::hasHome).toList();
+        if (!owners.isEmpty())
+            to.list(owners, user -> to.varint(user.number()).varint(user.home()));
+        return to.done();
     }
 
     public static Accounts decode(Bytes row) {
@@ -53,8 +59,16 @@ public final class AccountCodec {
         SortedMap<String, List<Grant>> roles = from.map(from::text, () -> grants(from));
         var revoked = new TreeSet<>(from.list(from::text));
         List<Bytes> signingKeys = from.list(() -> copy(from));
+        if (!from.isAtEnd()) readHomes(from, users);
         from.end();
         return new Accounts(version, isEnabled, lastUser, users, roles, revoked, signingKeys);
+    }
+
+    private static void readHomes(RowReader from, SortedMap<Long, User> users) {
+        SortedMap<Long, Integer> homes = from.map(from::varint, from::intVarint);
+        if (homes.isEmpty() || !users.keySet().containsAll(homes.keySet()))
+            throw from.malformed("has homes without users");
+        homes.forEach((number, home) -> users.put(number, users.get(number).withHome(home)));
     }
 
     private static void write(RowWriter to, User user) {
@@ -112,6 +126,8 @@ public final class AccountCodec {
                     to.unsignedByte(GRANT_ROLE).text(user).text(role);
             case AccountChange.RevokeRole(String user, String role) ->
                     to.unsignedByte(REVOKE_ROLE).text(user).text(role);
+            case AccountChange.SetHome(String user, int keyspace) ->
+                    to.unsignedByte(SET_HOME).text(user).varint(keyspace);
             case AccountChange.AddKey(String user, String key, Bytes sha256) ->
                     to.unsignedByte(ADD_KEY).text(user).text(key).sized(sha256);
             case AccountChange.DeleteKey(String user, String key) ->
@@ -142,6 +158,7 @@ public final class AccountCodec {
             case SIGN_OUT -> new AccountChange.SignOut(from.text());
             case GRANT_ROLE -> new AccountChange.GrantRole(from.text(), from.text());
             case REVOKE_ROLE -> new AccountChange.RevokeRole(from.text(), from.text());
+            case SET_HOME -> new AccountChange.SetHome(from.text(), from.intVarint());
             case ADD_KEY -> new AccountChange.AddKey(from.text(), from.text(), copy(from));
             case DELETE_KEY -> new AccountChange.DeleteKey(from.text(), from.text());
             case REVOKE_CERTIFICATE -> new AccountChange.RevokeCertificate(from.text());

@@ -107,7 +107,17 @@ public final class AccountEditor {
         return switch (change) {
             case AccountChange.Enable(String hash) -> enable(hash, UNRESTRICTED_ROLE);
             case AccountChange.EnableOpenly() -> enable("", ROOT_ROLE);
-            case AccountChange.Disable() -> done(() -> isEnabled = false);
+            case AccountChange.Disable() ->
+                    before.hasHomes()
+                            ? invalid(
+                                    "users have homes, and their calls would go to"
+                                            + " the default keyspace: first delete them, or"
+                                            + " take their homes away")
+                            : done(() -> isEnabled = false);
+            case AccountChange.SetHome(String name, int keyspace) ->
+                    keyspace == User.NO_HOME
+                            ? withUser(name, user -> moveHome(user, keyspace))
+                            : setHome(name, keyspace);
             case AccountChange.AddUser add -> addUser(add);
             case AccountChange.DeleteUser(String name) ->
                     (name.equals(User.ROOT) && !mayRemoveRoot) || name.equals(User.ANONYMOUS)
@@ -163,6 +173,23 @@ public final class AccountEditor {
         if (before.named(add.user()).isPresent()) return exists("user '" + add.user() + "'");
         return grantRoles(
                 User.named(++lastUser, add.user()).withPassword(add.passwordHash()), add.roles());
+    }
+
+    private Optional<AccountRefusal> setHome(String name, int keyspace) {
+        if (name.equals(User.ROOT) || name.equals(User.ANONYMOUS))
+            return invalid("the user '" + name + "' cannot have a home");
+        if (!isLiveKeyspace.test(keyspace)) return missing("the keyspace");
+        if (before.authorize(Caller.ANONYMOUS, user -> user.sees(keyspace)) == Access.ALLOWED)
+            return invalid(
+                    "anonymous has rights in the keyspace, so everybody could use it:"
+                            + " take them away first, as with"
+                            + " 'kvctl user revoke-role anonymous unrestricted'");
+        return moveHome(before.named(name).orElseGet(() -> User.named(++lastUser, name)), keyspace);
+    }
+
+    /** Signs the user out, so that none of its open streams goes on in another keyspace. */
+    private Optional<AccountRefusal> moveHome(User user, int keyspace) {
+        return user.home() == keyspace ? DONE : put(user.withHome(keyspace).signedOut());
     }
 
     private Optional<AccountRefusal> grantRoles(User user, List<String> granted) {

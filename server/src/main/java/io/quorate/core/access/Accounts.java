@@ -54,6 +54,7 @@ public record Accounts(
         if (user == null || user.generation() != caller.generation()) return Optional.empty();
         List<List<Grant>> grants = new ArrayList<>(user.roles().size());
         for (String role : user.roles()) grants.add(roles.get(role));
+        if (user.hasHome()) grants.add(Grant.ofOwner(user.home()));
         return Optional.of(new Privileges(user, grants));
     }
 
@@ -66,6 +67,11 @@ public record Accounts(
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;
         return Owner.of(caller, privileges(caller));
+    }
+
+    /** Whether any user has a home, by a linear scan. */
+    public boolean hasHomes() {
+        return users.values().stream().anyMatch(User::hasHome);
     }
 
     /** Finds a user by name, with a linear scan. */

@@ -2,6 +2,7 @@ package io.quorate.core.access;
 
 import io.quorate.core.Bytes;
 
+import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
@@ -19,6 +20,15 @@ public record Grant(Right right, int keyspace, Bytes start, Bytes endOrEmpty) {
     /** A grant of a permission on all keys of all keyspaces. */
     public static Grant of(Right right) {
         return new Grant(right, ALL_KEYSPACES, Bytes.EMPTY, Bytes.EMPTY);
+    }
+
+    /** What a user may do in its home without any role. */
+    static List<Grant> ofOwner(int keyspace) {
+        return List.of(
+                new Grant(Right.READ, keyspace, Bytes.EMPTY, Bytes.EMPTY),
+                new Grant(Right.WRITE, keyspace, Bytes.EMPTY, Bytes.EMPTY),
+                new Grant(Right.LOCK, keyspace, Bytes.EMPTY, Bytes.EMPTY),
+                of(Right.LEASE));
     }
 
     boolean isIn(int other) {

@@ -5,6 +5,7 @@ import io.quorate.core.Bytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -72,6 +73,10 @@ public final class Privileges {
     /** Whether the user may learn that a keyspace exists, and where it lives. */
     public boolean sees(int keyspace) {
         return hasGrant(grant -> grant.right() != Right.LEASE && grant.isIn(keyspace));
+    }
+
+    public boolean seesAny(IntPredicate keyspaces) {
+        return hasGrant(grant -> grant.right() != Right.LEASE && grant.isInAny(keyspaces));
     }
 
     public boolean covers(Right right, int keyspace, Bytes key) {

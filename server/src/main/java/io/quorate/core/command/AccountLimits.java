@@ -39,6 +39,7 @@ final class AccountLimits {
             case AccountChange.DeleteUser(String user) -> names(user);
             case AccountChange.SetPassword(String user, _) -> names(user);
             case AccountChange.SignOut(String user) -> names(user);
+            case AccountChange.SetHome(String user, _) -> names(user);
             case AccountChange.GrantRole(String user, String role) -> names(user, role);
             case AccountChange.RevokeRole(String user, String role) -> names(user, role);
             case AccountChange.AddKey(String user, String key, _) -> names(user, key);

@@ -16,17 +16,21 @@ import io.quorate.core.state.table.LeaseTable;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.IntPredicate;
 
 /**
  * Authorizes each command when it is applied, against the permissions at its place in the log. The
  * member that accepted the command has checked it before, but permissions may have changed since. A
  * refused command changes no row.
+ *
+ * @param isOnlyKeyspace whether a keyspace has this group to itself
  */
 record Authorizer(
         AccountTable accounts,
         ClientTable clients,
         LeaseTable leases,
-        ClusterVersionTable version) {
+        ClusterVersionTable version,
+        IntPredicate isOnlyKeyspace) {
 
     /** Whether a command is executed or refused. */
     sealed interface Verdict {
@@ -49,7 +53,7 @@ record Authorizer(
             user = user.map(Privileges::needingRightLock);
         Owner owner = Owner.of(request.caller(), user);
         Access access =
-                user.map(its -> its.authorize(of -> RequiredPermissions.areMet(request, of)))
+                user.map(its -> its.authorize(of -> isAllowed(request, of)))
                         .orElse(Access.UNAUTHENTICATED);
         if (access != Access.ALLOWED) {
             Optional<Outcome> earlier =
@@ -72,6 +76,12 @@ record Authorizer(
         return foreign.isPresent()
                 ? new Verdict.Refuse(new Rejection.UnknownLease(foreign.getAsLong()))
                 : new Verdict.Execute(request.command(), owner);
+    }
+
+    private boolean isAllowed(Command.By request, Privileges user) {
+        return RequiredPermissions.areMet(request, user)
+                || (request.command() instanceof Command.Compact
+                        && isOnlyKeyspace.test(user.user().home()));
     }
 
     /** Authorizes this group's part of a transaction, as the user who began the transaction. */

@@ -14,6 +14,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
@@ -162,8 +163,14 @@ public final class KeyValueMachine {
         this.directory = new DirectoryTable(store, digest, keyspaces);
         this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
         this.txns = new TxnTable(store, digest, pending.cost());
+        this.authorizer =
+                new Authorizer(
+                        accounts,
+                        clients,
+                        leases,
+                        version,
+                        id -> !isOfFirstGroup() && id != Keyspaces.DEFAULT && keyspaces.isLive(id));
         this.load = new LoadTable(store, digest);
-        this.authorizer = new Authorizer(accounts, clients, leases, version);
         this.tables =
                 List.of(
                         pending,

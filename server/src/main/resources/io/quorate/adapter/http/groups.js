@@ -1,6 +1,6 @@
-// Shows the consensus groups: their sums, and those that stand out.
+// Shows the consensus groups: their sums, those that stand out, and the tenants.
 
-import {byId, cell, counted, element, growth, rowOf, size, whole, write} from "./text.js";
+import {byId, cell, counted, element, growth, milliseconds, rowOf, size, whole, write} from "./text.js";
 
 const TONES = {healthy: "good", lagging: "warn", mending: "warn"};
 
@@ -15,6 +15,20 @@ function groupRow(group, now, before) {
   cell(row, growth(now, before, revision), "n");
   cell(row, whole(group.lag), "n");
   cell(row, size(group.storeBytes), "n");
+  return row;
+}
+
+// A dash stands for what this node does not know: it holds no replica, or has had no call.
+function tenantRow(tenant, now, before) {
+  const of = moment => moment?.tenants.find(one => one.keyspace === tenant.keyspace);
+  const timed = tenant.timed - of(before)?.timed;
+  const isHeld = "keys" in tenant;
+  const row = rowOf(tenant.keyspace);
+  cell(row, growth(now, before, moment => of(moment)?.calls), "n");
+  cell(row, timed > 0 ? milliseconds((tenant.seconds - of(before).seconds) / timed * 1000) : "–", "n");
+  cell(row, isHeld ? whole(tenant.keys) : "–", "n");
+  cell(row, isHeld ? size(tenant.bytes) : "–", "n");
+  cell(row, !isHeld ? "–" : tenant.bytesMax ? size(tenant.bytesMax) : "none", "n");
   return row;
 }
 
@@ -45,4 +59,6 @@ export function showGroups(now, before) {
     ...held > standingOut.length ? [`these ${standingOut.length} stand out`] : [],
   ].join(" · "));
   byId("groups").replaceChildren(...standingOut.map(group => groupRow(group, now, before)));
+  byId("tenants-card").hidden = now.tenants.length === 0;
+  byId("tenants").replaceChildren(...now.tenants.map(tenant => tenantRow(tenant, now, before)));
 }

@@ -31,6 +31,7 @@ final class MetricSamples {
                 new NodeStats(
                         groups,
                         rings,
+                        List.of(),
                         new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
                         Idle.TXNS,
                         StandbyStatus.NONE,

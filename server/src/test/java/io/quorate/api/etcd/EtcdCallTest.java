@@ -13,10 +13,13 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.api.TestDispatcher;
 import io.quorate.api.group.ServiceFixture;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.RightsSync;
+import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineValues;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
@@ -49,14 +52,22 @@ final class EtcdCallTest {
             Fence.newBuilder().setKey(ByteString.copyFromUtf8("name/1")).build();
     private static final EtcdLock.LockRequest LOCK =
             EtcdLock.LockRequest.newBuilder().setLease(1).build();
+    private static final EtcdCaller ANONYMOUS =
+            new EtcdCaller(
+                    Port.CLIENTS,
+                    TestDispatcher.LOOPBACK,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false);
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ServiceFixture follower = new ServiceFixture();
     private final List<Fence> unlocked = new ArrayList<>();
     private boolean isFenced;
     private int counts;
-    private final EtcdCall call =
-            new EtcdCall(node(), TestDispatcher.LOOPBACK, Optional.empty(), Context.ROOT);
+    private final EtcdCall call = new EtcdCall(node(), ANONYMOUS, Context.ROOT);
 
     private EtcdNode node() {
         var engine =
@@ -68,18 +79,19 @@ final class EtcdCallTest {
                         0,
                         new TreeMap<>(),
                         Members.NONE);
-        var first =
-                new EtcdApi.FirstGroup(
+        var replica =
+                new EtcdGroup.Replica(
+                        GroupId.FIRST,
                         follower.state,
                         engine,
                         follower.turns,
                         follower.reads,
-                        List::of,
-                        () -> isFenced,
-                        () -> false);
+                        () -> true);
+        var membership = new EtcdApi.Membership(_ -> List.of(), () -> isFenced, () -> false);
         var sync =
                 new RightsSync(
                         loop.eventLoop(), follower.turns::post, System::nanoTime, Optional.empty());
+        var first = new EtcdGroup(replica, sync, membership, loop.eventLoop());
         return new EtcdNode(
                 loop.eventLoop(),
                 TestDispatcher.of(
@@ -87,9 +99,10 @@ final class EtcdCallTest {
                         TestDispatcher.withoutUsers(),
                         leader(),
                         Optional.empty()),
+                membership,
                 first,
-                sync,
-                new EtcdAvailability(loop.eventLoop(), first, sync),
+                first,
+                SelectedKeyspace.DEFAULT,
                 follower.responseBudget,
                 7,
                 1,

@@ -108,7 +108,8 @@ final class ForwardedCallTest {
         var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
         var failures = new GrpcErrors(TestPeers.directory());
         var notLeader = new Failure.NotLeader(Optional.of(way.leader()));
-        return new ForwardedCall<>(channels, client, way, failures, () -> failures.of(notLeader));
+        return new ForwardedCall<>(
+                channels, client, new Metadata(), way, failures, () -> failures.of(notLeader));
     }
 
     /** Takes the calls in place of the channel, which therefore never connects. */

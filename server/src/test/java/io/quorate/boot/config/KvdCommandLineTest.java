@@ -65,6 +65,10 @@ class KvdCommandLineTest {
         assertRefused("--id n1 --join 10.0.0.1:7101 --initial-cluster " + THREE, "one of the two");
         assertRefused("--id n4 --join 10.0.0.1:0", "nobody can dial");
         assertRefused("--leader-lease maybe", "neither on nor off");
+        assertRefused("--etcd-listen 127.0.0.1:7111", "is not KEYSPACE=HOST:PORT");
+        assertRefused("--etcd-listen a=127.0.0.2:7101", "the port of --client-listen");
+        assertRefused("--etcd-listen a=127.0.0.1:7111,b=127.0.0.2:7111", "port 7111 twice");
+        assertRefused("--etcd-listen a=127.0.0.1:7111,a=127.0.0.1:7112", "names a twice");
     }
 
     /** The cluster keeps its id, which was made from the first addresses. */

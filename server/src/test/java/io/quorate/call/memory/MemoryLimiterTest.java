@@ -19,7 +19,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.MethodSpecs;
-import io.quorate.api.etcd.EtcdApi;
+import io.quorate.api.etcd.EtcdMethods;
 import io.quorate.call.GrpcErrors;
 import io.quorate.peer.TestPeers;
 import io.quorate.transport.RecordingServerCall;
@@ -302,6 +302,6 @@ final class MemoryLimiterTest {
     private static boolean isReadOnly(MethodDescriptor<?, ?> method) {
         return method.getFullMethodName().startsWith("quorate.")
                 ? MethodSpecs.isReadOnly(method)
-                : EtcdApi.isReadOnly(method);
+                : EtcdMethods.isReadOnly(method);
     }
 }

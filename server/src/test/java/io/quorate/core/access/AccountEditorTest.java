@@ -10,6 +10,8 @@ import static io.quorate.core.access.TestAccounts.range;
 import static io.quorate.core.access.TestAccounts.take;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.core.Bytes;
@@ -52,6 +54,28 @@ final class AccountEditorTest {
         return Optional.of(new AccountRefusal(AccountRefusal.Kind.INVALID, why));
     }
 
+    @Test
+    void aHomeGivesAllItsKeysAndEndsEarlierCredentials() {
+        Caller before = accounts.named("ann").orElseThrow().caller();
+        change(new AccountChange.SetHome("ann", 2), new AccountChange.SetHome("new", 3));
+        Privileges ann =
+                accounts.privileges(accounts.named("ann").orElseThrow().caller()).orElseThrow();
+        assertTrue(ann.covers(Right.WRITE, 2, Bytes.EMPTY, Bytes.EMPTY) && ann.has(Right.LEASE));
+        assertFalse(ann.sees(3) || ann.has(Right.OPERATE));
+        assertEquals(Access.UNAUTHENTICATED, reads(before));
+        assertEquals(accounts, AccountCodec.decode(AccountCodec.encode(accounts)));
+    }
+
+    @Test
+    void usersStayOnWhileAnyHasAHome() {
+        change(new AccountChange.SetHome("ann", 2));
+        assertEquals(
+                AccountRefusal.Kind.INVALID,
+                refusal(new AccountChange.Disable()).orElseThrow().kind());
+        change(new AccountChange.SetHome("ann", User.NO_HOME));
+        assertEquals(Optional.empty(), refusal(new AccountChange.Disable()));
+    }
+
     static Stream<Arguments> refusedChanges() {
         var exists = AccountRefusal.Kind.EXISTS;
         var missing = AccountRefusal.Kind.NOT_FOUND;
@@ -78,6 +102,9 @@ final class AccountEditorTest {
                 arguments(take("root", Grant.of(Right.ROOT)), invalid),
                 arguments(new AccountChange.SetPassword("anonymous", "hash"), invalid),
                 arguments(new AccountChange.SignOut("anonymous"), invalid),
+                arguments(new AccountChange.SetHome("root", 2), invalid),
+                arguments(new AccountChange.SetHome("ann", DELETED_KEYSPACE), missing),
+                arguments(new AccountChange.SetHome("nobody", User.NO_HOME), missing),
                 arguments(new AccountChange.AddKey("anonymous", "ci", SHA256), invalid));
     }
 
@@ -231,7 +258,14 @@ final class AccountEditorTest {
         Accounts copy = accounts.copyFor(keyspace -> keyspace == 7);
         assertEquals(List.of(range(READ, 7, "", ""), Grant.of(LEASE)), copy.roles().get("ann"));
         assertEquals(
-                new User(ANN.user(), "ann", 0, "", new TreeMap<>(), new TreeSet<>(List.of("ann"))),
+                new User(
+                        ANN.user(),
+                        "ann",
+                        0,
+                        "",
+                        new TreeMap<>(),
+                        new TreeSet<>(List.of("ann")),
+                        User.NO_HOME),
                 copy.users().get(ANN.user()));
         assertEquals(List.of(), copy.signingKeys());
         assertEquals(accounts.version(), copy.version());

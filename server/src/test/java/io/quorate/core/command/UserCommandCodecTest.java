@@ -88,6 +88,7 @@ final class UserCommandCodecTest {
                 change(new AccountChange.DeleteUser("u"), "04 0175"),
                 change(new AccountChange.SetPassword("u", "h"), "05 0175 0168"),
                 change(new AccountChange.SignOut("u"), "06 0175"),
+                change(new AccountChange.SetHome("u", 7), "12 0175 07"),
                 change(new AccountChange.GrantRole("u", "r"), "07 0175 0172"),
                 change(new AccountChange.RevokeRole("u", "r"), "08 0175 0172"),
                 change(new AccountChange.AddKey("u", "k", secret), "09 0175 016b 0173"),

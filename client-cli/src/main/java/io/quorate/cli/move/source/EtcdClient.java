@@ -20,6 +20,7 @@ import io.quorate.client.HostPort;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Tls;
 import io.quorate.etcd.AuthGrpc;
+import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Etcd.AuthenticateRequest;
 import io.quorate.etcd.Etcd.LeaseTimeToLiveRequest;
 import io.quorate.etcd.Etcd.RangeRequest;
@@ -105,6 +106,36 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         if (seconds < 0) return Optional.empty();
         return Optional.of(
                 new KeyTtl.Left(TimeUnit.SECONDS.toMillis(seconds + 1), Long.toString(lease)));
+    }
+
+    /** The ids of all leases, also of those without keys. */
+    List<Long> leases() {
+        var all = call(LeaseGrpc.getLeaseLeasesMethod(), Etcd.Empty.getDefaultInstance());
+        return all.getLeasesList().stream().map(Etcd.LeaseStatus::getID).toList();
+    }
+
+    /** The time that a lease was granted for; zero if the lease has ended. */
+    Duration grantedTtl(long lease) {
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        return Duration.ofSeconds(
+                call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getGrantedTTL());
+    }
+
+    /** Watches all keys from a revision on. It uses the auth token of the last call. */
+    EtcdWatch watch(long revision) {
+        Channel over = user.isEmpty() ? channel : withToken(token(Optional.empty()));
+        var create =
+                Etcd.WatchCreateRequest.newBuilder()
+                        .setKey(UNBOUNDED)
+                        .setRangeEnd(UNBOUNDED)
+                        .setStartRevision(revision)
+                        .setFragment(true);
+        return EtcdWatch.start(over, create.build());
+    }
+
+    /** Makes the next call connect at once, however many attempts have failed. */
+    void reconnect() {
+        channel.resetConnectBackoff();
     }
 
     /** Calls etcd. If the auth token has expired, signs in again and retries once. */

@@ -71,7 +71,12 @@ public final class EtcdSource implements Source {
         }
     }
 
-    private RangeResponse page(Bytes start, Bytes end, long revision) {
+    EtcdClient client() {
+        return etcd;
+    }
+
+    /** Reads the first keys of a range, as many as fit a page. */
+    RangeResponse page(Bytes start, Bytes end, long revision) {
         while (true) {
             try {
                 RangeResponse page = etcd.range(start, end, pageKeys, revision);
@@ -95,17 +100,21 @@ public final class EtcdSource implements Source {
         return List.of("etcd has changed meanwhile: " + read + ", and etcd is at " + latest);
     }
 
-    private static Bytes successor(Bytes key) {
+    static Bytes successor(Bytes key) {
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
-    private MoveException stopped(Status status) {
+    String unreadable(Status status) {
         String facts =
                 status.getCause() == null
                         ? status.getDescription()
                         : HandshakeErrors.describe(status.getCause())
                                 .orElse(status.getCause().getMessage());
-        String failed = "etcd at " + address + " could not be read (" + facts + "): ";
+        return "etcd at " + address + " could not be read (" + facts + ")";
+    }
+
+    private MoveException stopped(Status status) {
+        String failed = unreadable(status) + ": ";
         return switch (status.getCode()) {
             case UNAVAILABLE ->
                     new MoveException(

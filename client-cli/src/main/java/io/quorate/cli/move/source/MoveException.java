@@ -16,6 +16,8 @@ public final class MoveException extends RuntimeException {
         KEYSPACE_NOT_FOUND,
         KEYSPACE_FULL,
         TOO_MANY_LEASES,
+        UNFIT_KEYSPACE,
+        ETCD_IS_WRITTEN,
         ETCD_REFUSED,
         ETCD_UNREACHABLE,
         CANCELLED

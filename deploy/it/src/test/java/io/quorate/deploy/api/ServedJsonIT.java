@@ -41,7 +41,7 @@ class ServedJsonIT {
     private static final String INTERRUPTED = "^C";
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final List<String> FILES =
-            List.of("backup.qs", "all.jsonl", "root.password", "alice.password");
+            List.of("backup.qs", "orders.qs", "all.jsonl", "root.password", "alice.password");
 
     /**
      * Contexts, ids, digests, places in queues, whose zeros in front are not shown, and amounts.

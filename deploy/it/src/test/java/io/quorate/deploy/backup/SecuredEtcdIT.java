@@ -91,6 +91,18 @@ class SecuredEtcdIT {
     }
 
     @Test
+    void keepingRevisionsNeedsAUserWhoReadsAllKeys() throws IOException {
+        cluster.awaitNewestVersion();
+        cluster.kvctl(0, "keyspace", "create", "all", "--group", "new");
+        String options = TLS + " --keyspace all --keep-revisions";
+        assertRefused(1, "permission denied", options + USER + "password");
+        write("of-root", "unused", "rw-------");
+        options += " --etcd-user root --etcd-password-file DIR/of-root";
+        String report = cluster.kvctl(0, importWith(options)).text();
+        assertTrue(report.startsWith("imported 3 keys and 1 lease"), report);
+    }
+
+    @Test
     void whatEtcdRefusesIsNamed() {
         assertRefused(3, "--etcd-cacert", "");
         assertRefused(3, "--etcd-cert", " --etcd-cacert DIR/ca.crt");

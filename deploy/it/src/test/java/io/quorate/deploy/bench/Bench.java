@@ -42,6 +42,7 @@ import java.util.Locale;
             ScaleOut.class,
             ReplicaMoves.class,
             ForwardedCalls.class,
+            Tenants.class,
             IdleNodes.class,
             QuorumComparison.class,
             TxnScenario.class,

@@ -13,11 +13,13 @@ import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.EtcdProcess;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.Mvcc;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +70,64 @@ class EtcdDifferentialIT {
             }
         }
         assertTrue(errors.size() >= 9, "too few kinds of errors were met: " + errors);
+    }
+
+    @Test
+    void aTenantAnswersAlikeAtANodeWithoutAReplica() throws Exception {
+        random = new Random(SEED + 2);
+        requests = new RandomEtcdRequests(random);
+        try (var real = new EtcdProcess(Distribution.freshDirectory("etcd-differential-etcd"));
+                var cluster = LocalCluster.startedWithStableLeader("etcd-differential", 3);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            cluster.kvctl(0, "keyspace", "create", "shop", "--group=new", "--copies=2");
+            cluster.kvctl(0, "keyspace", "create", "other", "--group=new");
+            List<String> holders = client.placement().status().groups().getFirst().replicas();
+            String address =
+                    cluster.nodes().stream()
+                            .filter(node -> !holders.contains(node.id()))
+                            .findAny()
+                            .orElseThrow()
+                            .clientAddress();
+            var ofOthers = new RandomEtcdRequests(new Random(SEED));
+            try (var reference = new EtcdClient(real.address());
+                    var shop = EtcdClient.in("shop", address);
+                    var other = EtcdClient.in("other", address);
+                    var inDefault = new EtcdClient(address)) {
+                etcd = reference;
+                members = List.of(shop);
+                for (number = 0; number < CALLS; number++) {
+                    step();
+                    if (number % 4 == 0) disturb(number % 8 == 0 ? other : inDefault, ofOthers);
+                }
+            }
+        }
+        assertTrue(errors.size() >= 9, "too few kinds of errors were met: " + errors);
+    }
+
+    /** Uses the same keys and lease ids in another keyspace. */
+    private void disturb(EtcdClient neighbour, RandomEtcdRequests its) {
+        try {
+            var _ =
+                    switch (random.nextInt(8)) {
+                        case 0 ->
+                                neighbour.call(
+                                        LeaseGrpc.getLeaseGrantMethod(),
+                                        Etcd.LeaseGrantRequest.newBuilder()
+                                                .setID(its.lease())
+                                                .setTTL(3_600)
+                                                .build());
+                        case 1 ->
+                                neighbour.call(
+                                        LeaseGrpc.getLeaseRevokeMethod(),
+                                        Etcd.LeaseRevokeRequest.newBuilder()
+                                                .setID(its.lease())
+                                                .build());
+                        case 2 -> neighbour.call(KVGrpc.getDeleteRangeMethod(), its.delete());
+                        default -> neighbour.call(KVGrpc.getPutMethod(), its.put());
+                    };
+        } catch (StatusRuntimeException refused) {
+            assertTrue(refused.getMessage().contains("etcdserver: "), refused::toString);
+        }
     }
 
     private void step() throws Exception {

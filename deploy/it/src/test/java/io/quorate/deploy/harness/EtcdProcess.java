@@ -19,6 +19,7 @@ public final class EtcdProcess implements AutoCloseable {
     private final String address = "127.0.0.1:" + FreePorts.take();
     private final String url;
     private final List<String> ctlFlags;
+    private final List<String> command;
     private final NodeProcess process;
 
     /** Returns at once. The first command waits until etcd serves. */
@@ -46,7 +47,7 @@ public final class EtcdProcess implements AutoCloseable {
         this.ctlFlags = ctlFlags;
         url = scheme + "://" + address;
         String peer = "http://127.0.0.1:" + FreePorts.take();
-        var command =
+        command =
                 new ArrayList<>(
                         List.of(
                                 RequiredTools.find("etcd", "etcd-server").toString(),
@@ -58,6 +59,15 @@ public final class EtcdProcess implements AutoCloseable {
                                 "--initial-cluster=default=" + peer));
         command.addAll(flags);
         process = new NodeProcess("etcd", address, directory.resolve("etcd.log"));
+        process.start(command);
+    }
+
+    public void kill() {
+        process.killAndWait();
+    }
+
+    /** Starts it again after {@link #kill}, with its data. Returns at once. */
+    public void restart() {
         process.start(command);
     }
 
@@ -87,6 +97,6 @@ public final class EtcdProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.killAndWait();
+        kill();
     }
 }

@@ -51,7 +51,7 @@ public final class InProcessKvctl {
                 arguments);
     }
 
-    private static Map<String, String> withDefaults(Map<String, String> variables) {
+    static Map<String, String> withDefaults(Map<String, String> variables) {
         var environment = new HashMap<>(LongTimeoutClient.KVCTL_VARIABLES);
         environment.putAll(TestCertificates.kvctlVariables());
         environment.putAll(variables);

@@ -108,6 +108,15 @@ public final class TestCertificates {
         publish(ofClients, authority.resolve("root"));
     }
 
+    /** Gives a user a new certificate, and returns its directory. */
+    public synchronized Path issueToUser(String name) {
+        Path authority = trusted.getFirst();
+        cert("user", authority.toString(), name, "--force", DAYS);
+        Path link = root.resolve("user-" + name);
+        publish(link, authority.resolve(name));
+        return link;
+    }
+
     /** Writes tls.crt and tls.key without a common name, which etcd's gRPC proxy would refuse. */
     public synchronized void issueWithoutName(Path directory) {
         String command =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.deploy.etcd.EtcdClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
@@ -66,6 +67,12 @@ class ObserveIT {
     @Timeout(300)
     void thePageOfMetricsSaysWhatIsExportedAndNothingElse() {
         cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
+        cluster.kvctl(0, "keyspace", "create", "shop", "--max-bytes", "1MiB");
+        for (KvdNode node : cluster.nodes()) {
+            try (var tenant = EtcdClient.in("shop", node.clientAddress())) {
+                tenant.put(EtcdClient.bytes("k"), EtcdClient.bytes("v"));
+            }
+        }
         KvdNode leader;
         String scrape;
         do { // Only a leader has all series.

@@ -134,7 +134,10 @@ final class BalancedCluster implements AutoCloseable {
     }
 
     Placement.Group placedGroup() {
-        return client.placement().status().groups().getFirst();
+        return client.placement().status().groups().stream()
+                .filter(group -> group.keyspace().equals(KeyspaceKind.PLACED.keyspace()))
+                .findAny()
+                .orElseThrow(() -> new AssertionError("the placed group is not listed"));
     }
 
     GroupStatus group(KeyspaceKind kind) {

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  */
 final class ClusterUsers {
 
+    /** The name of the tenant's user and of its home. */
+    static final String TENANT = "tenant";
+
     private static final String APP = "app";
     private static final String GUEST = "guest";
     private static final String OF_ETCD = "go";
@@ -94,6 +97,20 @@ final class ClusterUsers {
      */
     Optional<String> ofEtcd() {
         return appKey.map(_ -> OF_ETCD + ":" + ETCD_PASSWORD);
+    }
+
+    /** Whether the cluster has a tenant, which needs users and a server of this build. */
+    static boolean hasTenant() {
+        return TestCertificates.isOn() && OperatedMember.isThisBuild();
+    }
+
+    void addTenant() {
+        TestUsers.ensure(() -> root.users().setHome(TENANT, TENANT));
+        TestUsers.ensure(() -> root.users().setPassword(TENANT, ETCD_PASSWORD));
+    }
+
+    String ofTenant() {
+        return TENANT + ":" + ETCD_PASSWORD;
     }
 
     /** The API key for the console; empty while users are off. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.Distribution;
@@ -31,12 +32,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Programs with etcd's Go client, which stay open through the steps and must miss nothing: a watch,
- * one through etcd's gRPC proxy, a mirror, and the holder of a lock with one that waits for it. For
- * one thread.
+ * one through etcd's gRPC proxy, a mirror, and the holder of a lock with one that waits for it. A
+ * tenant has another watch and lock, in its home. For one thread.
  */
 final class GoClients implements AutoCloseable {
 
     private static final long WRITE_PERIOD_MILLIS = 500;
+
+    private static final String TENANT_WATCH = "tenant's watch";
 
     private final BalancedCluster cluster;
     private final String name;
@@ -93,10 +96,27 @@ final class GoClients implements AutoCloseable {
         start("holder", lock);
         Eventually.holds(() -> assertEquals(1, keys("/lock/").size()));
         start("waiter", lock);
+        if (ClusterUsers.hasTenant())
+            startTenant(direct.replace(user, " --user " + cluster.users.ofTenant()));
         check();
         var _ =
                 writer.scheduleWithFixedDelay(
                         this::write, 0, WRITE_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void startTenant(String etcdctl) {
+        start(
+                TENANT_WATCH,
+                etcdctl
+                        + " watch --prefix "
+                        + name
+                        + "/key/ --rev "
+                        + put(tenant(), name + "/key/0"));
+        start("tenant's holder", etcdctl + " lock --ttl 600 " + name + "/lock");
+    }
+
+    private KvClient tenant() {
+        return cluster.client.keyspace(ClusterUsers.TENANT);
     }
 
     private Path log(String program) {
@@ -121,6 +141,7 @@ final class GoClients implements AutoCloseable {
         String key = name + "/key/" + ++writes;
         try {
             cluster.client.put(Bytes.utf8(key), Bytes.EMPTY);
+            if (ClusterUsers.hasTenant()) tenant().put(Bytes.utf8(key), Bytes.EMPTY);
             acknowledged.add(key);
         } catch (KvException unknown) {
             // A watch may show it or not.
@@ -128,17 +149,22 @@ final class GoClients implements AutoCloseable {
     }
 
     private long put(String key) {
+        return put(cluster.client, key);
+    }
+
+    private static long put(KvClient client, String key) {
         return Eventually.get(
-                        () ->
-                                assertDoesNotThrow(
-                                        () -> cluster.client.put(Bytes.utf8(key), Bytes.EMPTY)))
+                        () -> assertDoesNotThrow(() -> client.put(Bytes.utf8(key), Bytes.EMPTY)))
                 .header()
                 .revision();
     }
 
     private List<?> keys(String prefix) {
-        return assertDoesNotThrow(
-                        () -> cluster.client.range(RangeQuery.prefix(Bytes.utf8(name + prefix))))
+        return keys(cluster.client, prefix);
+    }
+
+    private List<?> keys(KvClient client, String prefix) {
+        return assertDoesNotThrow(() -> client.range(RangeQuery.prefix(Bytes.utf8(name + prefix))))
                 .kvs();
     }
 
@@ -171,7 +197,8 @@ final class GoClients implements AutoCloseable {
                                                             + printed(program).reversed().stream()
                                                                     .limit(3)
                                                                     .toList()));
-                    for (String watch : List.of("watch", "proxied watch")) {
+                    for (String watch : programs.keySet()) {
+                        if (!watch.endsWith("watch")) continue;
                         List<String> seen =
                                 printed(watch).stream()
                                         .filter(line -> line.startsWith(name))
@@ -186,6 +213,11 @@ final class GoClients implements AutoCloseable {
                     }
                     assertEquals(checks, keys("/to/").size(), "the keys of Go's mirror");
                     assertEquals(2, keys("/lock/").size(), "the places of Go's lock");
+                    if (ClusterUsers.hasTenant())
+                        assertEquals(
+                                1,
+                                keys(tenant(), "/lock/").size(),
+                                "the places of the tenant's lock");
                     assertTrue(
                             printed("waiter").stream().noneMatch(line -> line.startsWith(name)),
                             "two hold Go's lock");

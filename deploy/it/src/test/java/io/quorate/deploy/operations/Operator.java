@@ -45,6 +45,9 @@ final class Operator {
         cluster.bootstrap(Stream.generate(cluster::newId).limit(BalancedCluster.SIZE).toList());
         for (KeyspaceKind kind : KeyspaceKind.operated()) create(cluster, kind);
         if (TestCertificates.isOn()) cluster.users.turnOn();
+        if (!ClusterUsers.hasTenant()) return;
+        create(cluster, ClusterUsers.TENANT, "--group new --copies 3 --max-bytes 64MiB");
+        cluster.users.addTenant();
     }
 
     private static void create(BalancedCluster cluster, KeyspaceKind kind) {
@@ -187,6 +190,24 @@ final class Operator {
         List<String> ids = cluster.ids();
         cluster.members().forEach(cluster::discard);
         cluster.bootstrap(ids, "--restore-from=" + backup);
+    }
+
+    /**
+     * The tenant saves its own keyspace, with no other right. The operator restores it as a copy.
+     */
+    void restoreKeyspace() {
+        String name = ClusterUsers.TENANT;
+        Path file = cluster.directory.resolve("tenant-" + ++backups + ".qs");
+        Path certificate = TestCertificates.get().issueToUser(name);
+        cluster.change("put kept " + backups + " --keyspace " + name);
+        cluster.kvctl("keyspace save " + name + " " + file + " --tls-dir " + certificate).expect(0);
+        assertRefused("keyspace restore " + file, "KEYSPACE_EXISTS", name);
+        cluster.kvctl("keyspace restore " + file + " --as copy --copies 3").expect(0);
+        Bytes key = Bytes.utf8("kept");
+        assertEquals(
+                cluster.client.keyspace(name).get(key).kv(),
+                cluster.client.keyspace("copy").get(key).kv());
+        cluster.change("keyspace delete copy");
     }
 
     void recreateKeyspace() {

@@ -29,6 +29,7 @@ enum Procedure {
     UNAUTHENTICATED(Operator::meetUnauthenticatedCallers),
     ALTER(Operator::alterRings),
     MOVE_REPLICAS(Operator::moveReplicas),
+    RESTORE_KEYSPACE(Operator::restoreKeyspace),
     REWIND(Operator::rewind),
     SWITCHOVER(Operator::switchOver),
     /** The standbys restart together to finish it, so for a moment no member listens. */
@@ -80,7 +81,7 @@ enum Procedure {
             List<Procedure> all = new ArrayList<>(List.of(values()));
             all.removeAll(OF_SECURITY);
             all.removeAll(OF_DISASTERS);
-            all.removeAll(List.of(ALTER, MOVE_REPLICAS));
+            all.removeAll(List.of(ALTER, MOVE_REPLICAS, RESTORE_KEYSPACE));
             Collections.shuffle(all, random);
             drawn.addAll(all);
         }
@@ -88,6 +89,7 @@ enum Procedure {
         if (OperatedMember.isThisBuild())
             drawn.addAll(Math.min(1, steps), List.of(ALTER, MOVE_REPLICAS));
         if (TestCertificates.isOn()) drawn.addAll(steps / 2, OF_SECURITY);
+        if (ClusterUsers.hasTenant()) drawn.add(RESTORE_KEYSPACE);
         if (OperatedMember.isThisBuild()) drawn.addAll(OF_DISASTERS);
         return List.copyOf(drawn);
     }

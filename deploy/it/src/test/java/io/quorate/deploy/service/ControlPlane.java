@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Kubernetes' own API server on loopback, with the controllers of StatefulSets and
@@ -35,6 +37,8 @@ final class ControlPlane implements AutoCloseable {
     private final Path kubeconfig;
     private final Map<String, String> variables = new HashMap<>();
     private final List<Process> processes = new ArrayList<>();
+
+    private Optional<Path> storeCertificate = Optional.empty();
 
     ControlPlane(Path directory) {
         this.directory = directory;
@@ -67,9 +71,15 @@ final class ControlPlane implements AutoCloseable {
         Files.writeString(kubeconfig, KUBECONFIG.formatted(server, certificate, token));
         variables.putAll(
                 Map.of("SERVER", server, "TOKEN", token, "CURL_CA_BUNDLE", certificate.toString()));
+        String scheme = storeCertificate.isPresent() ? "https://" : "http://";
+        Function<String, String> file =
+                name -> storeCertificate.map(its -> its.resolve(name).toString()).orElse("");
         start(
                 "kube-apiserver",
-                "--etcd-servers=http://" + store.replace(",", ",http://"),
+                "--etcd-servers=" + scheme + store.replace(",", "," + scheme),
+                "--etcd-cafile=" + file.apply("ca.crt"),
+                "--etcd-certfile=" + file.apply("tls.crt"),
+                "--etcd-keyfile=" + file.apply("tls.key"),
                 "--watch-cache=" + hasCache,
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
@@ -83,6 +93,11 @@ final class ControlPlane implements AutoCloseable {
                 "--service-account-key-file=" + key,
                 "--service-account-signing-key-file=" + key,
                 "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection");
+    }
+
+    /** The API server will reach its store by TLS, with the certificate in this directory. */
+    void useCertificate(Path ofUser) {
+        storeCertificate = Optional.of(ofUser);
     }
 
     /** Waits until the API server serves, and has made its first objects. */

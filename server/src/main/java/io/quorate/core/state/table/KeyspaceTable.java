@@ -64,6 +64,10 @@ public final class KeyspaceTable implements StateTable {
 
     private final Map<Integer, Optional<Keyspace>> changed = new LinkedHashMap<>();
     private final Map<String, Optional<Integer>> changedNames = new LinkedHashMap<>();
+
+    /** Each keyspace as it was when its quota last refused a write. No outcome depends on this. */
+    private final Map<Integer, Keyspace> whenRefused = new TreeMap<>();
+
     private int pendingLast;
 
     private List<Integer> lastDeleted = List.of();
@@ -249,10 +253,18 @@ public final class KeyspaceTable implements StateTable {
             Keyspace keyspace = each.getKey();
             Usage before = keyspace.usage().plus(reserved.apply(keyspace.id()));
             if (keyspace.limits().isExceeded(before, before.plus(each.getValue()))) {
+                whenRefused.put(keyspace.id(), keyspace);
                 return Optional.of(new Rejection.KeyspaceFull(keyspace.name(), keyspace.limits()));
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether a keyspace's quota has refused a write, and its size and limits are still the same.
+     */
+    public boolean isFull(int id) {
+        return live(id).filter(now -> now.equals(whenRefused.get(id))).isPresent();
     }
 
     /** Updates a keyspace's usage for a change. */
@@ -325,6 +337,7 @@ public final class KeyspaceTable implements StateTable {
                     Keyspace before = keyspaces.remove(id);
                     boolean wasLive = before != null && before.isLive();
                     deleted.remove(id);
+                    if (keyspace.isEmpty()) whenRefused.remove(id);
                     keyspace.ifPresent(this::set);
                     if (wasLive && keyspace.filter(Keyspace::isLive).isEmpty()) gone.add(id);
                 });

@@ -1,0 +1,35 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.output.Json;
+import io.quorate.client.SavedKeyspace;
+
+import java.nio.file.Path;
+
+/** Says what the file of one keyspace holds. */
+public final class SavedKeyspaceFormatter {
+
+    private SavedKeyspaceFormatter() {}
+
+    public static String words(SavedKeyspace saved) {
+        return "keyspace %s at revision %s: %s of %s bytes, %s"
+                .formatted(
+                        saved.name(),
+                        saved.revision(),
+                        count(saved.keys(), "key"),
+                        saved.bytes(),
+                        count(saved.leases(), "lease"));
+    }
+
+    private static String count(long number, String thing) {
+        return number + " " + thing + (number == 1 ? "" : "s");
+    }
+
+    public static Json fields(Json json, Path file, SavedKeyspace saved) {
+        return json.field("file", file.toString())
+                .field("keyspace", saved.name())
+                .field("revision", saved.revision())
+                .field("keys", saved.keys())
+                .field("bytes", saved.bytes())
+                .field("leases", saved.leases());
+    }
+}

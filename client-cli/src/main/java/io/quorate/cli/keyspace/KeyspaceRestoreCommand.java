@@ -1,0 +1,269 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.cli.backup.SavedKeyspaceFormatter;
+import io.quorate.cli.base.DistributionPrograms;
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.group.GroupCommand;
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.ProgressLine;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KeyspaceLoader;
+import io.quorate.client.Keyspaces;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.LoadState;
+import io.quorate.client.SavedKeyspace;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+import io.quorate.wire.KeyspaceFile;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+@Command(
+        name = "restore",
+        description = "Creates a keyspace from a file, in the running cluster.",
+        footer = {
+            "",
+            "kvctl checks all of FILE first. The keyspace gets a group of its own, and the limits",
+            "in FILE unless you give others. Keys keep their revisions and leases, and then the",
+            "revision jumps. If the restore stops, the keyspace stays loading, and the same",
+            "command continues it. --timeout limits each request, not the whole command.",
+            "",
+            "Examples:",
+            "  kvctl keyspace restore shop.qs --owner shop",
+            "  kvctl keyspace restore shop.qs --as shop-copy --copies 3",
+            "  kvctl keyspace restore backup.qs --from shop"
+        })
+final class KeyspaceRestoreCommand extends Subcommand {
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "A file of 'kvctl keyspace save', or '-' for standard input.")
+    private Path file;
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "The name of the new keyspace. Default: that of the saved one")
+    private Optional<String> newName;
+
+    @Option(
+            names = "--from",
+            paramLabel = "KEYSPACE",
+            description =
+                    "FILE is the backup of a whole cluster: take this keyspace out of it,"
+                            + " in TMPDIR.")
+    private Optional<String> from;
+
+    @Option(
+            names = "--owner",
+            paramLabel = "USER",
+            description = "Make the keyspace the home of USER, who is added if missing.")
+    private Optional<String> owner;
+
+    @Option(
+            names = "--copies",
+            paramLabel = "N",
+            description = "How many members hold the keys: 1 to 7. Default: all members")
+    private Optional<Integer> copies;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            description = "The consensus engine of the new group. Default: that of group 1")
+    private String engine = "";
+
+    @Mixin private KeyspaceOptions options;
+
+    @Override
+    protected int run(KvClient client) throws IOException {
+        copies.ifPresent(number -> checkRange("--copies", number, 1, GroupCommand.COPIES_MAX));
+        boolean isStream = file.toString().equals("-");
+        if (isStream) rejectOptions("with standard input", "--from");
+        else if (Files.notExists(file)) return refuse("NO_FILE", "there is no file " + file);
+        if (from.isEmpty() && KeyspaceFile.isWholeBackup(file))
+            return refuseUnchanged(
+                    "NOT_SOUND",
+                    file
+                            + " is the backup of a whole cluster: choose one keyspace"
+                            + " with --from KEYSPACE");
+        if (from.isPresent() && KeyspaceFile.isOne(file))
+            return refuseUnchanged(
+                    "NOT_SOUND", file + " holds only one keyspace: leave out --from");
+        if (from.isEmpty()) FileErrors.checkIsNoDirectory(file);
+        if (from.isEmpty() && !isStream && Files.isRegularFile(file)) return restore(client, file);
+        Path directory = Files.createTempDirectory(streams().temporaryDirectory(), "kvctl-restore");
+        try {
+            Path copy = directory.resolve("keyspace");
+            if (from.isPresent()) return restoreFromBackup(client, from.get(), copy);
+            // A pipe can be read only once.
+            try (InputStream in = isStream ? streams().in() : Files.newInputStream(file)) {
+                Files.copy(in, copy);
+            }
+            return restore(client, copy);
+        } finally {
+            deleteTree(directory);
+        }
+    }
+
+    /** Only kvd can read the store's files in a backup. */
+    private int restoreFromBackup(KvClient client, String keyspace, Path copy) throws IOException {
+        Path kvd = DistributionPrograms.path("kvd");
+        if (!Files.isExecutable(kvd))
+            return refuseUnchanged("NO_FILE", "--from needs " + kvd + ", which does not exist");
+        Process process =
+                new ProcessBuilder(
+                                kvd.toString(),
+                                "extract-keyspace",
+                                file.toAbsolutePath().toString(),
+                                keyspace,
+                                copy.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        List<String> said;
+        try (var output = process.inputReader(StandardCharsets.UTF_8)) {
+            said = output.lines().toList();
+        }
+        int code = process.onExit().join().exitValue();
+        if (wasInterrupted()) return Interruption.EXIT_CODE;
+        if (code == 0) return restore(client, copy);
+        String why =
+                said.stream()
+                        .filter(line -> line.startsWith("kvd: "))
+                        .findFirst()
+                        .map(line -> line.replaceAll("^kvd: |\\.$", ""))
+                        .orElse("kvd ended with exit code " + code + ": " + String.join(" ", said));
+        return refuseUnchanged("NOT_SOUND", why);
+    }
+
+    private int restore(KvClient client, Path path) throws IOException {
+        CheckedFile checked;
+        try {
+            checked = CheckedFile.of(path);
+        } catch (KeyspaceFile.InvalidException why) {
+            return refuseUnchanged("NOT_SOUND", file + ": " + why.getMessage());
+        }
+        String name = newName.orElse(checked.summary().keyspace().getName());
+        Keyspaces keyspaces = client.keyspaces();
+        Optional<LoadState> existing = find(keyspaces, name);
+        if (existing.isPresent()) {
+            Optional<String> source = existing.get().loading().map(LoadState.Progress::source);
+            if (!source.equals(Optional.of(checked.source()))) {
+                String what = source.map(other -> " is loading from " + other).orElse(" exists");
+                return refuseUnchanged(
+                        "KEYSPACE_EXISTS",
+                        "the keyspace "
+                                + name
+                                + what
+                                + ": delete it, or choose another name with --as");
+            }
+        }
+        if (owner.isPresent()) {
+            // This fails while users are off, or without the right root, before anything is made.
+            var _ = client.users().homes();
+        }
+        KeyspaceLimits limits = checked.limits(options.limits());
+        if (existing.isEmpty()) {
+            Optional<String> tooSmall = checked.whyNotWithin(limits);
+            if (tooSmall.isPresent()) return refuseUnchanged("KEYSPACE_FULL", tooSmall.get());
+            if (copies.isPresent()) keyspaces.createPlaced(name, limits, copies.get(), engine);
+            else keyspaces.createInNewGroup(name, limits, engine);
+        }
+        KeyspaceLoader loader;
+        try {
+            loader =
+                    existing.isPresent()
+                            ? resume(keyspaces, existing.get())
+                            : begin(keyspaces, name, checked);
+        } catch (KvException why) {
+            if (existing.isPresent()) throw why;
+            return stopped(
+                    why, "the keyspace " + name + " is empty: delete it before you try again");
+        }
+        long revision;
+        var keys = new AtomicLong();
+        try (var _ = ProgressLine.show(streams(), "restore", keys::get)) {
+            checked.load(loader, keys::incrementAndGet);
+            revision = loader.finish(loader.baseRevision());
+        } catch (KvException why) {
+            return stopped(
+                    why, "run the command again to continue, or delete the keyspace " + name);
+        }
+        try {
+            owner.ifPresent(user -> client.users().setHome(user, name));
+        } catch (KvException why) {
+            String advice = "run 'kvctl user set-home " + owner.orElseThrow() + " " + name + "'";
+            return stopped(why, "the keyspace is restored, but may lack its owner: " + advice);
+        }
+        KeyspaceFile.Summary summary = checked.summary();
+        var saved =
+                new SavedKeyspace(
+                        name,
+                        summary.revision(),
+                        summary.keys(),
+                        summary.bytes(),
+                        summary.leases());
+        return print(
+                "restored "
+                        + SavedKeyspaceFormatter.words(saved)
+                        + "; its revision is now "
+                        + revision,
+                json ->
+                        SavedKeyspaceFormatter.fields(json, file, saved)
+                                .field("new_revision", revision));
+    }
+
+    /** A kvd that was killed may have left its own directory in it. */
+    private static void deleteTree(Path directory) throws IOException {
+        try (var paths = Files.walk(directory)) {
+            for (Path path : paths.toList().reversed()) Files.delete(path);
+        }
+    }
+
+    private static Optional<LoadState> find(Keyspaces keyspaces, String name) {
+        try {
+            return Optional.of(keyspaces.loadState(name));
+        } catch (KvException why) {
+            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
+            return Optional.empty();
+        }
+    }
+
+    private static KeyspaceLoader begin(Keyspaces keyspaces, String name, CheckedFile checked) {
+        LoadState empty = keyspaces.loadState(name);
+        long base = Math.max(checked.summary().revision(), empty.header().revision());
+        return keyspaces.beginLoad(empty.keyspace(), checked.source(), base);
+    }
+
+    /** The load may have stopped at a limit, so limits that are given now count. */
+    private KeyspaceLoader resume(Keyspaces keyspaces, LoadState state) {
+        Keyspace keyspace = state.keyspace();
+        if (!options.limits().equals(KeyspaceLimits.NONE))
+            keyspaces.alter(keyspace.name(), options.limits());
+        return keyspaces.continueLoad(keyspace, state.loading().orElseThrow());
+    }
+
+    private int stopped(KvException why, String state) {
+        printError(
+                ErrorMessages.reasonName(why.reason()),
+                Outcome.UNKNOWN,
+                ErrorMessages.cause(why) + "; " + state);
+        return ExitCode.OUTCOME_UNKNOWN;
+    }
+}

@@ -1,0 +1,324 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.move.source.EtcdHistory;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.client.Groups;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceLoader;
+import io.quorate.client.KeyspaceLoader.Comparison;
+import io.quorate.client.KeyspaceLoader.Event;
+import io.quorate.client.Keyspaces;
+import io.quorate.client.KvException;
+import io.quorate.client.LoadState;
+import io.quorate.client.core.Reason;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Copies etcd into a loading keyspace, with its revisions. All progress is in the keyspace, so each
+ * attempt begins by reading it. That also lets one process finish while another one follows.
+ */
+final class RevisionImport {
+
+    /** How often in a row the copy may begin again. */
+    private static final int RESTARTS_MAX = 3;
+
+    /** How often a finish catches up with deletes, which etcd makes when leases expire. */
+    private static final int CATCH_UPS_MAX = 10;
+
+    /** How long etcd must go without a put before the finish, so that busy writers are noticed. */
+    private static final Duration QUIET_MIN = Duration.ofMillis(500);
+
+    /** How long etcd may send no event although it is ahead. Its revisions may have a gap. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private static final Duration REPORT_PERIOD = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    interface Listener {
+        /** The keyspace has all of {@code revision}, and etcd is at {@code newest}. */
+        void lag(long revision, long newest) throws IOException;
+
+        /** The import goes on after a problem. */
+        void note(String text);
+    }
+
+    /**
+     * @param revision etcd's last
+     */
+    record Finished(long baseRevision, long revision, long newRevision, long keys, long leases) {}
+
+    private final Keyspaces keyspaces;
+    private final Keyspace target;
+    private final EtcdHistory etcd;
+    private final Interruption interruption;
+    private final Listener listener;
+
+    private boolean isLoading;
+    private boolean isFinishSent;
+    private int restarts;
+
+    /** Whether the next attempt must begin again at etcd's newest revision. */
+    private boolean mustRestart;
+
+    /** The load that this process works on, once there is one. */
+    private Optional<KeyspaceLoader> loader = Optional.empty();
+
+    private boolean isMerging;
+    private long lastPutRevision;
+    private long lastEventNanos;
+
+    RevisionImport(
+            Keyspaces keyspaces,
+            LoadState state,
+            EtcdHistory etcd,
+            Interruption interruption,
+            Listener listener) {
+        this.keyspaces = keyspaces;
+        this.target = state.keyspace();
+        this.etcd = etcd;
+        this.interruption = interruption;
+        this.listener = listener;
+        Optional<String> source = state.loading().map(LoadState.Progress::source);
+        if (source.isPresent() && !source.get().equals(etcd.name()))
+            throw unfit(target, "is loading from " + source.get() + ", and this is " + etcd.name());
+        this.isLoading = source.isPresent();
+    }
+
+    /** Throws unless the keyspace can be loaded, or is loading. */
+    static void checkFits(LoadState state) {
+        Keyspace keyspace = state.keyspace();
+        if (keyspace.ring().isPresent())
+            throw unfit(keyspace, "is a quorum keyspace, which has no revisions");
+        if (keyspace.group() == Groups.FIRST)
+            throw unfit(keyspace, "shares the revisions of group 1");
+        if (state.loading().isEmpty() && keyspace.keys() > 0) throw unfit(keyspace, "is not empty");
+    }
+
+    private static MoveException unfit(Keyspace keyspace, String why) {
+        return new MoveException(
+                Why.UNFIT_KEYSPACE,
+                "the keyspace "
+                        + keyspace.name()
+                        + " "
+                        + why
+                        + ": import into one that 'kvctl keyspace create NAME --group new'"
+                        + " has made");
+    }
+
+    /** Whether the keyspace was loading when this process last saw it. */
+    boolean isLoading() {
+        return isLoading;
+    }
+
+    /** Whether the keyspace may have been opened by a request whose outcome is unknown. */
+    boolean isFinishSent() {
+        return isFinishSent;
+    }
+
+    /** Copies until another process has finished the load. Waits for etcd and for the cluster. */
+    void follow() throws IOException {
+        String lastProblem = "";
+        while (true) {
+            try {
+                Optional<EtcdHistory.Events> resumed = resume();
+                if (resumed.isEmpty()) return;
+                lastProblem = "";
+                try (EtcdHistory.Events events = resumed.get()) {
+                    follow(events);
+                }
+            } catch (KvException | MoveException failure) {
+                MoveException.check(interruption::isInterrupted);
+                if (!mayPass(failure)) {
+                    prepareRestart(failure);
+                    continue;
+                }
+                if (!words(failure).equals(lastProblem))
+                    listener.note(words(failure) + "; trying again");
+                lastProblem = words(failure);
+                etcd.reconnect();
+                MoveException.check(() -> interruption.await(REPORT_PERIOD));
+            }
+        }
+    }
+
+    private void follow(EtcdHistory.Events events) throws IOException {
+        long newest = 0;
+        for (long reportNanos = System.nanoTime(); ; apply(events, newest)) {
+            if (System.nanoTime() - reportNanos < 0) continue;
+            reportNanos = System.nanoTime() + REPORT_PERIOD.toNanos();
+            if (state().loading().isEmpty()) return;
+            if (events.complete() >= newest && newest > 0) restarts = 0;
+            newest = etcd.revision();
+            listener.lag(events.complete(), newest);
+        }
+    }
+
+    /** Catches up and opens the keyspace. Returns nothing if another process has opened it. */
+    Optional<Finished> finish() {
+        while (true) {
+            try {
+                Optional<EtcdHistory.Events> resumed = resume();
+                if (resumed.isEmpty()) return Optional.empty();
+                try (EtcdHistory.Events events = resumed.get()) {
+                    return Optional.of(finish(events));
+                }
+            } catch (KvException | MoveException failure) {
+                prepareRestart(failure);
+            }
+        }
+    }
+
+    private Finished finish(EtcdHistory.Events events) {
+        KeyspaceLoader load = loader.orElseThrow();
+        // The first round may be long, and writers may stop during it.
+        catchUp(events);
+        catchUp(events);
+        long stopped = events.complete();
+        long quietNanos = System.nanoTime() + QUIET_MIN.toNanos();
+        Map<Long, Duration> leases = etcd.leases();
+        boolean isEqual = false;
+        for (int round = 0; round < CATCH_UPS_MAX && lastPutRevision <= stopped; round++) {
+            long last = events.complete();
+            if (!isEqual) {
+                Comparison comparison = load.compare(etcd.keys(last));
+                isEqual = comparison.differences() == 0;
+                // If etcd has moved on, a follower may have copied that already.
+                if (!isEqual && etcd.revision() == last)
+                    throw new MoveException(
+                            Why.CANNOT_RESUME,
+                            "the copy differs from etcd in "
+                                    + MoveCommand.keys(comparison.differences()));
+            }
+            MoveException.check(
+                    () -> interruption.await(Duration.ofNanos(quietNanos - System.nanoTime())));
+            catchUp(events);
+            if (!isEqual || events.complete() != last) continue;
+            load.leases(leases);
+            long keys = state().keyspace().keys();
+            isFinishSent = true;
+            return new Finished(load.baseRevision(), last, load.finish(last), keys, leases.size());
+        }
+        throw new MoveException(
+                Why.ETCD_IS_WRITTEN,
+                "etcd went from revision "
+                        + stopped
+                        + " to "
+                        + events.complete()
+                        + " meanwhile: stop etcd's writers");
+    }
+
+    /** Applies events up to the revision that etcd has now. */
+    private void catchUp(EtcdHistory.Events events) {
+        long newest = etcd.revision();
+        lastEventNanos = System.nanoTime();
+        while (events.complete() < newest) apply(events, newest);
+    }
+
+    /** Applies the events that have come. etcd is known to have reached {@code newest}. */
+    private void apply(EtcdHistory.Events events, long newest) {
+        MoveException.check(interruption::isInterrupted);
+        List<Event> taken = events.take(POLL);
+        loader.orElseThrow().apply(taken);
+        for (Event event : taken)
+            if (event.kv().version() > 0) lastPutRevision = event.kv().modRevision();
+        if (!taken.isEmpty() || events.complete() >= newest) lastEventNanos = System.nanoTime();
+        if (System.nanoTime() - lastEventNanos < SILENCE_MAX.toNanos()) return;
+        long missing = events.complete() + 1;
+        throw new MoveException(
+                Why.CANNOT_RESUME,
+                "etcd is at revision "
+                        + etcd.revision()
+                        + ", but sent no event of revision "
+                        + missing);
+    }
+
+    /**
+     * Brings the keyspace to a revision from which etcd has all events, and returns those. Returns
+     * nothing if the load is finished.
+     */
+    private Optional<EtcdHistory.Events> resume() {
+        loader = Optional.empty();
+        isFinishSent = false;
+        LoadState state = state();
+        if (isLoading && state.loading().isEmpty()) return Optional.empty();
+        long oldest = etcd.oldestRevision();
+        long reached =
+                state.loading().map(LoadState.Progress::revision).orElse(state.header().revision());
+        long newest = etcd.revision();
+        if (reached > newest)
+            throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
+        // The keyspace may have only a part of its last revision, so that one is read again. It
+        // must
+        // be above the compacted one, of which etcd has dropped the deletes.
+        Optional<LoadState.Progress> usable =
+                state.loading()
+                        .filter(
+                                load ->
+                                        !mustRestart
+                                                && reached >= oldest + (hasEvents(load) ? 1 : 0));
+        long base = mustRestart ? newest : Math.max(oldest, reached);
+        KeyspaceLoader load =
+                usable.isPresent()
+                        ? keyspaces.continueLoad(target, usable.get())
+                        : keyspaces.beginLoad(target, etcd.name(), base);
+        loader = Optional.of(load);
+        isLoading = true;
+        mustRestart = false;
+        isMerging = usable.filter(RevisionImport::hasEvents).isEmpty();
+        long first = isMerging ? load.baseRevision() + 1 : reached;
+        if (isMerging) load.merge(etcd.keys(load.baseRevision()));
+        isMerging = false;
+        lastEventNanos = System.nanoTime();
+        return Optional.of(etcd.events(first));
+    }
+
+    private static boolean hasEvents(LoadState.Progress load) {
+        return load.revision() > load.baseRevision();
+    }
+
+    private LoadState state() {
+        LoadState state = keyspaces.loadState(target.name());
+        if (state.keyspace().id() == target.id()) return state;
+        throw new MoveException(
+                Why.KEYSPACE_NOT_FOUND, "the keyspace " + target.name() + " was deleted meanwhile");
+    }
+
+    /** Decides how the next attempt begins, or throws the failure if another one cannot help. */
+    private void prepareRestart(RuntimeException failure) {
+        boolean isRefused =
+                failure instanceof KvException why
+                        && (why.reason() == Reason.INVALID || why.reason() == Reason.KEYSPACE_FULL);
+        boolean isLost = failure instanceof MoveException why && why.why() == Why.CANNOT_RESUME;
+        if (!isLoading || !(isRefused || isLost)) throw failure;
+        Optional<LoadState.Progress> now = state().loading();
+        if (now.isEmpty()) return;
+        if (++restarts > RESTARTS_MAX) throw failure;
+        boolean isOvertaken =
+                loader.isEmpty()
+                        || now.get().baseRevision() != loader.get().baseRevision()
+                        || (isMerging && hasEvents(now.get()))
+                        || isFinishSent;
+        if (isOvertaken) return;
+        // A key that is refused may be gone from the newest revision, but one look is enough.
+        if (isRefused && isMerging && restarts > 1) throw failure;
+        mustRestart = true;
+        listener.note(words(failure) + "; beginning again at etcd's newest revision");
+    }
+
+    private static boolean mayPass(RuntimeException failure) {
+        if (failure instanceof KvException why) return why.reason().mayPass();
+        return failure instanceof MoveException why && why.why() == Why.ETCD_UNREACHABLE;
+    }
+
+    private static String words(RuntimeException failure) {
+        return failure instanceof KvException why ? ErrorMessages.cause(why) : failure.getMessage();
+    }
+}

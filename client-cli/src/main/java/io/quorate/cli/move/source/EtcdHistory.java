@@ -1,0 +1,232 @@
+package io.quorate.cli.move.source;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.cli.base.ConcurrentCalls;
+import io.quorate.cli.move.source.MoveException.Why;
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyValue;
+import io.quorate.client.KeyspaceLoader.Event;
+import io.quorate.etcd.Etcd.RangeResponse;
+import io.quorate.etcd.Etcd.WatchResponse;
+import io.quorate.etcd.Mvcc;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * A running etcd with its revisions, events and leases. Each method may throw a {@link
+ * MoveException}: with {@code CANNOT_RESUME} if etcd has compacted what is asked for.
+ */
+public final class EtcdHistory implements AutoCloseable {
+
+    private final EtcdSource pages;
+    private final EtcdClient etcd;
+    private final Duration timeout;
+    private final String name;
+
+    /** Connects to etcd, and asks for its cluster id. The timeout is per request. */
+    public EtcdHistory(EtcdAccess access, Duration timeout) {
+        this.pages = new EtcdSource(access, Bytes.EMPTY, timeout);
+        this.etcd = pages.client();
+        this.timeout = timeout;
+        try {
+            this.name = pages.check(() -> false).identity();
+        } catch (MoveException failed) {
+            pages.close();
+            throw failed;
+        }
+    }
+
+    /** "etcd" and its cluster id. */
+    public String name() {
+        return name;
+    }
+
+    /** The newest revision, by a linearizable read. */
+    public long revision() {
+        var header = read(() -> etcd.readKey(Bytes.EMPTY)).getHeader();
+        String now = "etcd " + Long.toHexString(header.getClusterId());
+        if (!now.equals(name))
+            throw new MoveException(Why.ETCD_REFUSED, now + " has taken the address of " + name);
+        return header.getRevision();
+    }
+
+    /** The oldest revision that can be read: that of the last compaction, or else 1. */
+    public long oldestRevision() {
+        return read(
+                () -> {
+                    try {
+                        etcd.range(Bytes.EMPTY, Bytes.wrap(new byte[] {0, 0}), 1, 1);
+                        return 1L;
+                    } catch (StatusRuntimeException failed) {
+                        if (failed.getStatus().getCode() != Status.Code.OUT_OF_RANGE) throw failed;
+                        return compactedRevision();
+                    }
+                });
+    }
+
+    /** Only the response that cancels a watch has this number. */
+    private long compactedRevision() {
+        try (EtcdWatch watch = etcd.watch(1)) {
+            while (true) {
+                List<WatchResponse> responses = watch.take(timeout);
+                if (responses.isEmpty())
+                    throw Status.DEADLINE_EXCEEDED
+                            .withDescription("a watch got no response")
+                            .asRuntimeException();
+                for (WatchResponse response : responses) {
+                    if (response.getCompactRevision() > 0) return response.getCompactRevision();
+                    checkGoesOn(response);
+                }
+            }
+        }
+    }
+
+    private static void checkGoesOn(WatchResponse response) {
+        if (response.getCompactRevision() > 0) throw Status.OUT_OF_RANGE.asRuntimeException();
+        if (!response.getCanceled()) return;
+        String reason = response.getCancelReason();
+        Status status =
+                reason.contains("permission denied")
+                        ? Status.PERMISSION_DENIED
+                        : Status.UNAVAILABLE;
+        throw status.withDescription("it cancelled the watch: " + reason).asRuntimeException();
+    }
+
+    /** All keys at a revision, in ascending order. They are read a page at a time. */
+    public Iterator<KeyValue> keys(long revision) {
+        return new Iterator<>() {
+            private RangeResponse page = pageFrom(Bytes.EMPTY);
+            private int next;
+
+            private RangeResponse pageFrom(Bytes start) {
+                return read(() -> pages.page(start, Bytes.EMPTY, revision));
+            }
+
+            @Override
+            public boolean hasNext() {
+                if (next == page.getKvsCount() && page.getMore()) {
+                    page = pageFrom(EtcdSource.successor(keyValue(page.getKvs(next - 1)).key()));
+                    next = 0;
+                }
+                return next < page.getKvsCount();
+            }
+
+            @Override
+            public KeyValue next() {
+                return keyValue(page.getKvs(next++));
+            }
+        };
+    }
+
+    private static KeyValue keyValue(Mvcc.KeyValue kv) {
+        return new KeyValue(
+                Bytes.wrap(kv.getKey().toByteArray()),
+                Bytes.wrap(kv.getValue().toByteArray()),
+                kv.getCreateRevision(),
+                kv.getModRevision(),
+                kv.getVersion(),
+                kv.getLease());
+    }
+
+    /** All leases by id, with their granted times. */
+    public Map<Long, Duration> leases() {
+        var granted =
+                new TreeMap<>(read(() -> ConcurrentCalls.call(etcd.leases(), etcd::grantedTtl)));
+        granted.values().removeIf(ttl -> !ttl.isPositive());
+        if (!granted.isEmpty() && granted.firstKey() < 0)
+            throw new MoveException(
+                    Why.ETCD_REFUSED,
+                    "etcd's lease "
+                            + granted.firstKey()
+                            + " has a negative id, which Quorate cannot keep: revoke it");
+        return granted;
+    }
+
+    /** The changes of all keys, from a revision on. */
+    public Events events(long revision) {
+        return new Events(read(() -> etcd.watch(revision)), revision);
+    }
+
+    /** Numbers the events of each revision, which may come in several responses. */
+    public final class Events implements AutoCloseable {
+        private final EtcdWatch watch;
+        private long revision;
+        private int position;
+        private long complete;
+
+        private Events(EtcdWatch watch, long first) {
+            this.watch = watch;
+            this.complete = first - 1;
+        }
+
+        /** Takes the events that have come, and waits for a response at most this long. */
+        public List<Event> take(Duration patience) {
+            return read(() -> numbered(watch.take(patience)));
+        }
+
+        private List<Event> numbered(List<WatchResponse> responses) {
+            List<Event> events = new ArrayList<>();
+            for (WatchResponse response : responses) {
+                checkGoesOn(response);
+                for (Mvcc.Event event : response.getEventsList()) {
+                    // The key of a delete has version 0.
+                    KeyValue kv = keyValue(event.getKv());
+                    position = kv.modRevision() == revision ? position + 1 : 0;
+                    revision = kv.modRevision();
+                    events.add(new Event(kv, position));
+                }
+                if (response.getEventsCount() > 0)
+                    complete = response.getFragment() ? revision - 1 : revision;
+            }
+            return events;
+        }
+
+        /** The last revision of which all events have been taken. */
+        public long complete() {
+            return complete;
+        }
+
+        @Override
+        public void close() {
+            watch.close();
+        }
+    }
+
+    private <T> T read(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (StatusRuntimeException failed) {
+            Status status = failed.getStatus();
+            throw switch (status.getCode()) {
+                case OUT_OF_RANGE ->
+                        new MoveException(
+                                Why.CANNOT_RESUME,
+                                "etcd has compacted revisions that were not copied yet");
+                case PERMISSION_DENIED,
+                        UNAUTHENTICATED,
+                        INVALID_ARGUMENT,
+                        UNIMPLEMENTED,
+                        RESOURCE_EXHAUSTED ->
+                        new MoveException(Why.ETCD_REFUSED, pages.unreadable(status));
+                default -> new MoveException(Why.ETCD_UNREACHABLE, pages.unreadable(status));
+            };
+        }
+    }
+
+    /** Makes the next request connect at once, however many attempts have failed. */
+    public void reconnect() {
+        etcd.reconnect();
+    }
+
+    @Override
+    public void close() {
+        pages.close();
+    }
+}

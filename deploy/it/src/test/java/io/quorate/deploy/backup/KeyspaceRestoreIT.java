@@ -1,0 +1,280 @@
+package io.quorate.deploy.backup;
+
+import static io.quorate.client.Bytes.utf8;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Credentials;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.Limits;
+import io.quorate.client.RangeQuery;
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.TestCertificates;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Saves one keyspace, and restores it into the running cluster. */
+@Timeout(300)
+@EmbeddedNodes
+class KeyspaceRestoreIT {
+
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Path FILES = Distribution.freshDirectory("keyspace-restore-files");
+    private static final String SHOP = FILES.resolve("shop.qs").toString();
+
+    @AutoClose private static LocalCluster cluster;
+    @AutoClose private static KvClient client;
+    private static long keyless;
+
+    @BeforeAll
+    static void saveAKeyspace() {
+        cluster = LocalCluster.started("keyspace-restore", 1);
+        cluster.awaitNewestVersion();
+        client = LongTimeoutClient.of(cluster.endpoints());
+        client.keyspaces().createInNewGroup("shop", KeyspaceLimits.NONE.withKeysMax(100));
+        KvClient shop = client.keyspace("shop");
+        keyless = shop.leases().grant(HOUR).lease();
+        shop.put(utf8("a"), utf8("1"));
+        shop.put(utf8("a"), utf8("2"));
+        shop.put(utf8("large"), Bytes.wrap(new byte[Limits.VALUE_BYTES_MAX]));
+        shop.put(utf8("leased"), Bytes.EMPTY, shop.leases().grant(HOUR).lease());
+        shop.put(utf8("timed"), utf8("t"), HOUR);
+        assertPrints(0, "saved keyspace shop at revision ", "keyspace", "save", "shop", SHOP);
+    }
+
+    @Test
+    void aCopyHasTheRevisionsLeasesAndLimits() throws IOException {
+        assertEquals(
+                "rw-------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(SHOP))));
+        assertPrints(0, "sound, keyspace shop", "snapshot", "status", SHOP);
+
+        assertPrints(0, "4 keys", "keyspace", "restore", SHOP, "--as", "copy");
+
+        assertSameKeys("shop", "copy");
+        KvClient copy = client.keyspace("copy");
+        assertEquals(100, client.keyspaces().describe("copy").keyspace().keysMax());
+        assertEquals(HOUR, copy.leases().keep(keyless).ttl());
+        long timed = copy.get(utf8("timed")).kv().orElseThrow().lease();
+        assertTrue(copy.leases().timeToLive(timed).left().toMinutes() > 50);
+        assertTrue(copy.put(utf8("a"), utf8("3")).header().revision() > 1_000_000_000);
+        assertEquals(3, copy.get(utf8("a")).kv().orElseThrow().version());
+    }
+
+    @Test
+    void optionsShapeTheNewKeyspace() {
+        cluster.kvctl(
+                0,
+                "keyspace",
+                "restore",
+                SHOP,
+                "--as",
+                "shaped",
+                "--copies",
+                "1",
+                "--engine",
+                "raft",
+                "--max-keys",
+                "0",
+                "--max-bytes",
+                "9000000");
+        Keyspace shaped = client.keyspaces().describe("shaped").keyspace();
+        assertEquals(List.of(0L, 9_000_000L), List.of(shaped.keysMax(), shaped.bytesMax()));
+        assertPrints(0, "raft", "group", "describe", "" + shaped.group());
+        assertPrints(
+                1,
+                "nothing was changed",
+                "keyspace",
+                "restore",
+                SHOP,
+                "--as",
+                "odd",
+                "--engine",
+                "none");
+        assertPrints(
+                1,
+                "raise it with --max-keys",
+                "keyspace",
+                "restore",
+                SHOP,
+                "--as",
+                "odd",
+                "--max-keys",
+                "3");
+    }
+
+    @Test
+    void theOwnerIsAtHomeInTheRestoredKeyspace() throws IOException {
+        String[] restore = {"keyspace", "restore", SHOP, "--as", "owned", "--owner", "ada"};
+        assertPrints(1, "nothing was changed", restore);
+        Path password = Files.writeString(FILES.resolve("password"), "a-long-password");
+        Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
+        client.auth().enable(Files.readString(password));
+        try (KvClient root =
+                TestCertificates.clientBuilder()
+                        .endpoints(List.of(cluster.endpoints()))
+                        .options(client.options())
+                        .credentials(Credentials.passwordFile("root", password))
+                        .build()) {
+            root.users().revokeRole("anonymous", "unrestricted");
+            root.users().add("ada", Files.readString(password), List.of());
+            try {
+                var words = new ArrayList<>(List.of(restore));
+                words.addAll(List.of("--user", "root", "--password-file", password.toString()));
+                cluster.kvctl(0, words.toArray(String[]::new));
+                assertEquals(Map.of("ada", "owned"), root.users().homes().byUser());
+
+                cluster.kvctl(
+                        0,
+                        "keyspace",
+                        "save",
+                        "owned",
+                        "-",
+                        "--user",
+                        "ada",
+                        "--password-file",
+                        password.toString());
+                cluster.kvctl(
+                        1,
+                        "keyspace",
+                        "save",
+                        "shop",
+                        "-",
+                        "--user",
+                        "ada",
+                        "--password-file",
+                        password.toString());
+            } finally {
+                root.users().delete("ada");
+                root.auth().disable();
+            }
+        }
+    }
+
+    @Test
+    void aKeyspaceOfGroupOneComesBackUnderItsNameThroughPipes() {
+        client.keyspaces().create("small", KeyspaceLimits.NONE);
+        client.keyspace("small").put(utf8("k"), utf8("v"), HOUR);
+        List<KeyValue> before = keys("small");
+        byte[] saved = cluster.kvctl(0, "keyspace", "save", "small", "-").out();
+        client.keyspaces().delete("small");
+
+        ProgramResult.run(
+                        "kvctl",
+                        Map.of("KVCTL_ENDPOINTS", cluster.endpoints()),
+                        saved,
+                        "keyspace",
+                        "restore",
+                        "-")
+                .expect(0);
+
+        assertEquals(before, keys("small"));
+    }
+
+    @Test
+    void anEmptyKeyspaceComesBack() {
+        String file = FILES.resolve("default.qs").toString();
+        cluster.kvctl(0, "keyspace", "save", "default", file);
+        assertPrints(0, "0 keys", "keyspace", "restore", file, "--as", "empty");
+    }
+
+    @Test
+    void aRestoreThatStoppedIsContinuedByItsOwnFile() {
+        assertPrints(
+                4,
+                "run the command again",
+                "keyspace",
+                "restore",
+                SHOP,
+                "--as",
+                "part",
+                "--max-value-bytes",
+                "9");
+        assertPrints(0, "loading from file ", "keyspace", "describe", "part");
+        String other = FILES.resolve("other.qs").toString();
+        assertPrints(1, "Finish its restore or import", "keyspace", "save", "part", other);
+        cluster.kvctl(0, "keyspace", "save", "default", other);
+        assertPrints(1, "part is loading from file ", "keyspace", "restore", other, "--as", "part");
+
+        cluster.kvctl(0, "keyspace", "restore", SHOP, "--as", "part", "--max-value-bytes", "0");
+
+        assertSameKeys("shop", "part");
+    }
+
+    @Test
+    void badInputChangesNothing() throws IOException {
+        assertPrints(
+                1,
+                "the keyspace shop exists: delete it, or choose another name",
+                "keyspace",
+                "restore",
+                SHOP);
+        assertPrints(1, "exists already", "keyspace", "save", "shop", SHOP);
+        assertPrints(1, "leave out --from", "keyspace", "restore", SHOP, "--from", "shop");
+        cluster.kvctl(0, "keyspace", "create", "ring", "--replication", "quorum");
+        Path bad = FILES.resolve("bad.qs");
+        assertPrints(
+                1,
+                "use 'kvctl export --keyspace ring'",
+                "keyspace",
+                "save",
+                "ring",
+                bad.toString());
+        assertPrints(1, "there is no file", "keyspace", "restore", bad.toString());
+        byte[] bytes = Files.readAllBytes(Path.of(SHOP));
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(bad, bytes);
+        assertPrints(1, "it is damaged", "keyspace", "restore", bad.toString(), "--as", "bad");
+        assertPrints(1, "it is damaged", "snapshot", "status", bad.toString());
+        assertFalse(cluster.kvctl(0, "keyspace", "list").text().contains("bad"));
+    }
+
+    @Test
+    void oneKeyspaceIsTakenOutOfAWholeBackup() {
+        String whole = FILES.resolve("whole").toString();
+        cluster.kvctl(0, "snapshot", "save", "--directory", whole);
+        assertPrints(1, "choose one keyspace with --from", "keyspace", "restore", whole);
+
+        cluster.packagedKvctl(0, "keyspace", "restore", whole, "--from", "shop", "--as", "taken");
+
+        assertSameKeys("shop", "taken");
+        String error =
+                cluster.packagedKvctl(1, "keyspace", "restore", whole, "--from", "nowhere").err();
+        assertTrue(error.contains("nowhere") && error.lines().count() == 1, error);
+    }
+
+    private static void assertPrints(int code, String words, String... arguments) {
+        ProgramResult result = cluster.kvctl(code, arguments);
+        assertTrue((result.text() + result.err()).contains(words), result::toString);
+    }
+
+    private static void assertSameKeys(String expected, String actual) {
+        assertEquals(keys(expected), keys(actual));
+    }
+
+    private static List<KeyValue> keys(String keyspace) {
+        return client.keyspace(keyspace).range(RangeQuery.prefix(Bytes.EMPTY)).kvs();
+    }
+}

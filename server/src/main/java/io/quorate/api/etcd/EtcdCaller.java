@@ -1,0 +1,60 @@
+package io.quorate.api.etcd;
+
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.auth.CallerHeader;
+import io.quorate.call.ApiError;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.wire.AuthorizationHeader;
+import io.quorate.wire.KeyspaceHeader;
+
+import java.util.Optional;
+
+/**
+ * Who has made a call of etcd's API, and at which port.
+ *
+ * @param connection the addresses and the certificate of the client, or of the forwarding member
+ * @param forwardedBy the header in which a member names the client's user
+ * @param portKeyspace the keyspace of the port at which the call has arrived, if that has one
+ * @param named the keyspace that the port or else the call's header names
+ */
+record EtcdCaller(
+        Port port,
+        Attributes connection,
+        Optional<String> authorization,
+        Optional<String> forwardedBy,
+        Optional<String> portKeyspace,
+        Optional<String> named,
+        boolean needsLeader) {
+
+    /** Throws a gRPC error if the header names another keyspace than the port. */
+    static EtcdCaller of(Port port, ServerCall<?, ?> call, Metadata headers, KeyspacePorts ports) {
+        boolean isOfClient = port == Port.CLIENTS;
+        Optional<String> ofPort = isOfClient ? ports.keyspaceOf(call) : Optional.empty();
+        Optional<String> ofHeader = Optional.ofNullable(headers.get(KeyspaceHeader.KEY));
+        if (ofPort.isPresent() && ofHeader.isPresent() && !ofPort.equals(ofHeader))
+            throw ApiError.PERMISSION_DENIED.notDone("this port serves another keyspace");
+        return new EtcdCaller(
+                port,
+                call.getAttributes(),
+                EtcdCall.authorization(headers),
+                isOfClient ? Optional.empty() : Optional.ofNullable(headers.get(CallerHeader.KEY)),
+                ofPort,
+                ofPort.or(() -> ofHeader),
+                EtcdCall.needsLeader(headers));
+    }
+
+    /** New headers with the caller's credential, as Quorate's API takes it. */
+    Metadata headers() {
+        var headers = new Metadata();
+        if (authorization.isPresent()) headers.put(AuthorizationHeader.KEY, authorization.get());
+        if (forwardedBy.isPresent()) headers.put(CallerHeader.KEY, forwardedBy.get());
+        return headers;
+    }
+
+    RemoteEnd remote() {
+        return RemoteEnd.of(connection);
+    }
+}

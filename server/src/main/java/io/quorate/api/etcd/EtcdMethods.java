@@ -1,0 +1,112 @@
+package io.quorate.api.etcd;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.quorate.api.MethodSpec;
+import io.quorate.api.MethodSpecs;
+import io.quorate.etcd.AuthGrpc;
+import io.quorate.etcd.ClusterGrpc;
+import io.quorate.etcd.ElectionGrpc;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.LeaseGrpc;
+import io.quorate.etcd.LockGrpc;
+import io.quorate.etcd.MaintenanceGrpc;
+import io.quorate.etcd.WatchGrpc;
+
+import java.util.List;
+import java.util.Set;
+
+/** What the classes that serve etcd's API know about its methods. */
+public final class EtcdMethods {
+
+    static final List<ServiceDescriptor> SERVICES =
+            List.of(
+                    KVGrpc.getServiceDescriptor(),
+                    WatchGrpc.getServiceDescriptor(),
+                    LeaseGrpc.getServiceDescriptor(),
+                    ClusterGrpc.getServiceDescriptor(),
+                    MaintenanceGrpc.getServiceDescriptor(),
+                    AuthGrpc.getServiceDescriptor(),
+                    LockGrpc.getServiceDescriptor(),
+                    ElectionGrpc.getServiceDescriptor());
+
+    private static final Set<String> READ_ONLY =
+            Set.of(
+                    "Range",
+                    "Status",
+                    "Leader",
+                    "LeaseTimeToLive",
+                    "LeaseLeases",
+                    "MemberList",
+                    "UserGet",
+                    "UserList",
+                    "RoleGet",
+                    "RoleList");
+
+    /** The services whose methods all need a replica of the keyspace. */
+    private static final Set<String> OF_REPLICA =
+            Set.of(
+                    KVGrpc.SERVICE_NAME,
+                    WatchGrpc.SERVICE_NAME,
+                    LeaseGrpc.SERVICE_NAME,
+                    LockGrpc.SERVICE_NAME,
+                    ElectionGrpc.SERVICE_NAME);
+
+    private static final Set<String> MAINTAIN_REPLICA =
+            Set.of("Status", "Alarm", "Hash", "HashKV", "Defragment");
+
+    private static final Set<String> BEFORE_SIGN_IN =
+            Set.of("Authenticate", "AuthStatus", "MemberList");
+
+    private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
+
+    private EtcdMethods() {}
+
+    public static boolean isReadOnly(MethodDescriptor<?, ?> method) {
+        return READ_ONLY.contains(method.getBareMethodName());
+    }
+
+    /** Whether this is a method of etcd that a node without the keyspace's group forwards. */
+    static boolean isForwarded(MethodDescriptor<?, ?> method) {
+        return OF_REPLICA.contains(method.getServiceName())
+                || (MaintenanceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                        && MAINTAIN_REPLICA.contains(method.getBareMethodName()));
+    }
+
+    /** Whether a client may call a method before it has signed in, and so has no home yet. */
+    static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
+        return BEFORE_SIGN_IN.contains(method.getBareMethodName());
+    }
+
+    /** Whether a tenant may call a method. The others change what all tenants share. */
+    static boolean isForTenants(MethodDescriptor<?, ?> method) {
+        return isForwarded(method)
+                || needsNoKeyspace(method)
+                || "Snapshot".equals(method.getBareMethodName());
+    }
+
+    /** Whether a method inspects a member, which serves it even while it refuses all others. */
+    static boolean inspectsMember(MethodDescriptor<?, ?> method) {
+        return OF_OPERATORS.contains(method.getBareMethodName());
+    }
+
+    /**
+     * Whether a call with the require-leader header waits for an election instead of failing at
+     * once. Streams and sign-ins wait, because etcd's Go client abandons a stream for good if the
+     * stream, or the sign-in before it, fails with "no leader".
+     */
+    static boolean waitsForElection(MethodDescriptor<?, ?> method) {
+        return !method.getType().serverSendsOneMessage()
+                || "Authenticate".equals(method.getBareMethodName());
+    }
+
+    /** The dispatcher's spec for a method of Quorate's API, or for a forwarded one of etcd's. */
+    static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method) {
+        if (!isForwarded(method)) return MethodSpecs.of(method);
+        // Clients resume a broken stream of watches or renewals, so it counts as a read.
+        boolean isRead = isReadOnly(method) || !method.getType().serverSendsOneMessage();
+        return isRead
+                ? MethodSpec.ofEtcd(method).with(MethodSpec.Trait.READ_ONLY)
+                : MethodSpec.ofEtcd(method);
+    }
+}

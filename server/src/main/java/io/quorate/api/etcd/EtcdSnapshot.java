@@ -1,0 +1,134 @@
+package io.quorate.api.etcd;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.call.ApiError;
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.DumpKeysRequest;
+import io.quorate.v1.DumpKeysResponse;
+import io.quorate.v1.DumpLeasesRequest;
+import io.quorate.v1.KeyspaceResponse;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.LoadingGrpc;
+import io.quorate.wire.KeyspaceFile;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves etcd's Snapshot call for a tenant. It sends the file of {@code kvctl keyspace save}, page
+ * by page, as fast as the client reads. Runs on the event loop.
+ */
+final class EtcdSnapshot {
+
+    private interface Step {
+        void write() throws IOException;
+    }
+
+    private final EtcdCall call;
+    private final ServerCallStreamObserver<Etcd.SnapshotResponse> responses;
+    private final ByteString.Output unsent = ByteString.newOutput();
+    private KeyspaceFile.Writer file;
+    private long revision;
+    private CompletableFuture<Void> ready = new CompletableFuture<>();
+
+    private EtcdSnapshot(EtcdCall call, ServerCallStreamObserver<Etcd.SnapshotResponse> responses) {
+        this.call = call;
+        this.responses = responses;
+        responses.setOnReadyHandler(() -> ready.complete(null));
+    }
+
+    static void send(EtcdCall call, ServerCallStreamObserver<Etcd.SnapshotResponse> responses) {
+        if (call.node().keyspace().isDefault())
+            call.fail(responses, EtcdApi.unimplemented("use kvctl snapshot save"));
+        else
+            call.whenDone(
+                    new EtcdSnapshot(call, responses).run(), responses, responses::onCompleted);
+    }
+
+    private CompletableFuture<Void> run() {
+        var describe = DescribeKeyspaceRequest.newBuilder().setName(call.node().keyspace().name());
+        return call.ask(KeyspacesGrpc.getDescribeMethod(), describe.build())
+                .thenCompose(this::begin)
+                .thenCompose(
+                        _ ->
+                                call.ask(
+                                        LoadingGrpc.getDumpLeasesMethod(),
+                                        DumpLeasesRequest.getDefaultInstance()))
+                .thenAccept(
+                        dumped ->
+                                send(
+                                        () -> {
+                                            file.leases(dumped.getLeasesList());
+                                            file.finish();
+                                        }));
+    }
+
+    private CompletableFuture<Void> begin(KeyspaceResponse described) {
+        if (described.getKeyspace().hasLoading())
+            throw ApiError.KEYSPACE_LOADING.notDone("the keyspace is loading");
+        return page(ByteString.EMPTY)
+                .thenCompose(
+                        first -> {
+                            revision = first.getHeader().getRevision();
+                            send(
+                                    () ->
+                                            file =
+                                                    new KeyspaceFile.Writer(
+                                                            unsent,
+                                                            described.getKeyspace(),
+                                                            revision));
+                            var all = new CompletableFuture<Void>();
+                            sendKeys(first, all);
+                            return all;
+                        });
+    }
+
+    private CompletableFuture<DumpKeysResponse> page(ByteString after) {
+        return call.ask(
+                LoadingGrpc.getDumpKeysMethod(),
+                DumpKeysRequest.newBuilder().setRevision(revision).setAfter(after).build());
+    }
+
+    /**
+     * Sends a page, and goes on with the next. No future of an earlier page keeps its keys alive.
+     */
+    private void sendKeys(DumpKeysResponse page, CompletableFuture<Void> all) {
+        send(() -> file.keys(page.getKvsList()));
+        if (!page.getMore()) {
+            all.complete(null);
+            return;
+        }
+        ByteString last = page.getKvsList().getLast().getKey();
+        ready =
+                responses.isReady()
+                        ? CompletableFuture.completedFuture(null)
+                        : new CompletableFuture<>();
+        var _ =
+                ready.thenCompose(_ -> page(last))
+                        .thenAccept(next -> sendKeys(next, all))
+                        .exceptionally(
+                                why -> {
+                                    all.completeExceptionally(why);
+                                    return null;
+                                });
+    }
+
+    private void send(Step step) {
+        try {
+            step.write();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("memory does no I/O", impossible);
+        }
+        if (!call.hasEnded())
+            responses.onNext(
+                    Etcd.SnapshotResponse.newBuilder()
+                            .setHeader(call.node().header(revision))
+                            .setBlob(unsent.toByteString())
+                            .build());
+        unsent.reset();
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.api.etcd;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.EtcdError;
+import io.quorate.call.GrpcErrors;
+import io.quorate.v1.ErrorReason;
+
+/**
+ * Chooses the error with which a stream ends, because that decides whether etcd's clients resume
+ * it. They should if its replica has moved or died, and must not if the user's home has changed.
+ * Runs on the event loop.
+ */
+final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+    private final EtcdNode node;
+    private final EtcdCaller caller;
+    private boolean isAnswered;
+
+    ResumableStream(ServerCall<Q, A> client, EtcdNode node, EtcdCaller caller) {
+        super(client);
+        this.node = node;
+        this.caller = caller;
+    }
+
+    @Override
+    public void sendMessage(A response) {
+        isAnswered = true;
+        super.sendMessage(response);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        AccessControl access = node.dispatcher().access();
+        Status resumable =
+                isBrokenByReplica(status, trailers) ? EtcdError.TIMED_OUT.status() : status;
+        Metadata details = resumable.equals(status) ? trailers : new Metadata();
+        if (status.isOk()
+                || caller.named().isPresent()
+                || !node.first().state.accounts().isEnabled()
+                || (node.keyspace().isDefault() && !access.hasHomes())) {
+            super.close(resumable, details);
+            return;
+        }
+        // The keyspace's group may have learned of a new home before this node's group 1.
+        access.sync()
+                .catchUp(
+                        _ -> {
+                            if (isCancelled()) return;
+                            if (hasOtherHome(access))
+                                delegate().close(EtcdError.DENIED.status(), new Metadata());
+                            else delegate().close(resumable, details);
+                        });
+    }
+
+    private boolean isBrokenByReplica(Status status, Metadata trailers) {
+        if (status.isOk()) return false;
+        ErrorReason reason = GrpcErrors.detailOf(status.asRuntimeException(trailers)).getReason();
+        if (node.isLocal()) return reason == ErrorReason.NO_LEADER && !node.group().serves();
+        return isAnswered
+                && (reason == ErrorReason.NO_LEADER || reason == ErrorReason.UNAUTHENTICATED);
+    }
+
+    private boolean hasOtherHome(AccessControl access) {
+        return access.user(caller.authorization(), caller.remote())
+                .map(user -> user.hasHome() ? user.home() : SelectedKeyspace.DEFAULT.id())
+                .filter(home -> home != node.keyspace().id())
+                .isPresent();
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.api.etcd;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.transport.Responses;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Answers a tenant's health check, and so etcd's {@code /health}, for its own group alone. Runs on
+ * the event loop.
+ */
+record TenantHealth(Supplier<Optional<EtcdRouter>> router, KeyspacePorts ports)
+        implements ServerInterceptor {
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (router.get().isEmpty() || call.getMethodDescriptor().getType() != MethodType.UNARY)
+            return next.startCall(call, headers);
+        EtcdRouter tenants = router.get().get();
+        EtcdCaller caller;
+        try {
+            caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
+        } catch (StatusRuntimeException refusal) {
+            return Responses.refuse(call, refusal);
+        }
+        // A probe with a node's certificate has no home, and must not wait for group 1.
+        if (tenants.isOfDefault(caller)
+                || (caller.named().isEmpty() && caller.remote().node().isPresent()))
+            return next.startCall(call, headers);
+        return DeferredListener.after(
+                tenants.ofHealthCheck(caller),
+                call,
+                keyspace ->
+                        next.startCall(
+                                keyspace.group().isFirst()
+                                        ? call
+                                        : answering(call, tenants.isHealthy(keyspace)),
+                                headers));
+    }
+
+    private static <Q, A> ServerCall<Q, A> answering(ServerCall<Q, A> call, boolean isHealthy) {
+        return new SimpleForwardingServerCall<>(call) {
+            @Override
+            @SuppressWarnings(
+                    "unchecked") // The unary method of the health service has this response.
+            public void sendMessage(A ofFirstGroup) {
+                super.sendMessage(
+                        (A)
+                                HealthCheckResponse.newBuilder()
+                                        .setStatus(
+                                                isHealthy
+                                                        ? ServingStatus.SERVING
+                                                        : ServingStatus.NOT_SERVING)
+                                        .build());
+            }
+        };
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.api.etcd;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.ServerCall;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+
+import java.util.function.LongSupplier;
+
+/**
+ * A tenant's call, which the {@link TenantThrottle} measures and may delay. Runs on the event loop.
+ */
+final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+    private final TenantThrottle.Tenant tenant;
+    private final LongSupplier now;
+    private final Runnable onDelay;
+
+    /** Whether this is a call of the KV service. Others are never delayed, or wait by design. */
+    private final boolean isOfKeys;
+
+    private long startedAt;
+
+    ThrottledCall(ServerCall<Q, A> call, TenantThrottle throttle, int keyspace, Runnable onDelay) {
+        super(call);
+        this.tenant = throttle.of(keyspace);
+        this.now = throttle::now;
+        this.onDelay = onDelay;
+        this.isOfKeys = KVGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+    }
+
+    @Override
+    public void sendMessage(A response) {
+        tenant.moved(sizeOf(response));
+        if (isOfKeys) tenant.answered(startedAt);
+        super.sendMessage(response);
+    }
+
+    private static int sizeOf(Object message) {
+        return message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+    }
+
+    private static boolean mayBeLarge(Object request) {
+        return request instanceof Etcd.RangeRequest range
+                ? !range.getRangeEnd().isEmpty() && !range.getCountOnly()
+                : sizeOf(request) >= TenantThrottle.LARGE_BYTES;
+    }
+
+    /** Wraps the call's listener. A unary call is served at its half-close, so that is delayed. */
+    ServerCall.Listener<Q> listener(ServerCall.Listener<Q> next) {
+        return isOfKeys ? new Delay(next) : next;
+    }
+
+    private final class Delay extends SimpleForwardingServerCallListener<Q> {
+
+        private final Runnable serve = Context.current().wrap(this::serve);
+        private boolean mayBeLarge;
+        private int requestBytes;
+
+        Delay(ServerCall.Listener<Q> next) {
+            super(next);
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            mayBeLarge = mayBeLarge(request);
+            requestBytes = sizeOf(request);
+            super.onMessage(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!mayBeLarge) serve();
+            else if (tenant.admit(serve)) onDelay.run();
+        }
+
+        private void serve() {
+            startedAt = now.getAsLong();
+            tenant.moved(requestBytes);
+            super.onHalfClose();
+        }
+
+        @Override
+        public void onCancel() {
+            tenant.ended(serve);
+            super.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            tenant.ended(serve);
+            super.onComplete();
+        }
+    }
+}
