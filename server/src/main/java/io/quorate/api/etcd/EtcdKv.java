@@ -19,7 +19,6 @@ import io.quorate.v1.PutRequest;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,8 +29,8 @@ final class EtcdKv {
 
     private static final long REMOVAL_POLL_MILLIS = 100;
 
-    /** Each group has its own, so that a tenant's large lists delay no other's. */
-    private final Map<EtcdGroup, EtcdRanges> ranges = new WeakHashMap<>();
+    /** All tenants share it, because it bounds the memory of their large lists together. */
+    private final EtcdRanges ranges = new EtcdRanges();
 
     private final Map<Port, ServerCallHandler<GetRequest, GetResponse>> gets =
             new EnumMap<>(Port.class);
@@ -41,21 +40,17 @@ final class EtcdKv {
             gets.put(port, dispatcher.handler(port, KvGrpc.getGetMethod()));
     }
 
-    private EtcdRanges ranges(EtcdCall call) {
-        return ranges.computeIfAbsent(call.node().group(), _ -> new EtcdRanges());
-    }
-
     void range(
             EtcdUnaryCall<Etcd.RangeRequest, Etcd.RangeResponse> unary, Etcd.RangeRequest request) {
         EtcdCall call = unary.call;
         RangeQuery query = RangeQuery.of(request);
         if (query.isGet() && !query.isOfPast() && call.isAdmittedNow())
             new EtcdGet(unary, query).start(gets.get(call.client().port()));
-        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges(call).range(call, query)));
+        else unary.respondWith(call.isAdmitted().thenCompose(_ -> ranges.range(call, query)));
     }
 
     CompletableFuture<Etcd.TxnResponse> txn(EtcdCall call, Etcd.TxnRequest request) {
-        return EtcdTxn.run(call, ranges(call), request);
+        return EtcdTxn.run(call, ranges, request);
     }
 
     CompletableFuture<Etcd.PutResponse> put(EtcdCall call, Etcd.PutRequest request) {

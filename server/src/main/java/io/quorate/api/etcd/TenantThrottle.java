@@ -121,15 +121,20 @@ final class TenantThrottle {
             }
         }
 
-        /** Counts a request or a response, also of a stream. */
-        void moved(int bytes) {
-            if (bytes < LARGE_BYTES) return;
-            long now = now();
-            if (isLimited()) {
+        /** Counts a message of a call that can wait. A large one delays the next such call. */
+        void charge(int bytes) {
+            if (bytes >= LARGE_BYTES && isLimited()) {
+                long now = now();
                 long cost = (long) (bytes / rate() * SECOND);
                 paidUntil = Math.min(Math.max(paidUntil, now) + cost, now + DEBT_NANOS_MAX);
             }
-            largeUntil = now + SECOND;
+            moved(bytes);
+        }
+
+        /** Notes a message that cannot wait. If it were charged, it could starve the lists. */
+        void moved(int bytes) {
+            if (bytes < LARGE_BYTES) return;
+            largeUntil = now() + SECOND;
             ownLargeUntil = Math.max(largeUntil, paidUntil + SECOND);
         }
 

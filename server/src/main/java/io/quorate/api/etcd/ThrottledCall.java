@@ -24,6 +24,7 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final boolean isOfKeys;
 
     private long startedAt;
+    private boolean mayBeLarge;
 
     ThrottledCall(ServerCall<Q, A> call, TenantThrottle throttle, int keyspace, Runnable onDelay) {
         super(call);
@@ -35,7 +36,8 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     @Override
     public void sendMessage(A response) {
-        tenant.moved(sizeOf(response));
+        if (mayBeLarge) tenant.charge(sizeOf(response));
+        else tenant.moved(sizeOf(response));
         if (isOfKeys) tenant.answered(startedAt);
         super.sendMessage(response);
     }
@@ -58,7 +60,6 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final class Delay extends SimpleForwardingServerCallListener<Q> {
 
         private final Runnable serve = Context.current().wrap(this::serve);
-        private boolean mayBeLarge;
         private int requestBytes;
 
         Delay(ServerCall.Listener<Q> next) {
@@ -80,7 +81,7 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private void serve() {
             startedAt = now.getAsLong();
-            tenant.moved(requestBytes);
+            tenant.charge(requestBytes);
             super.onHalfClose();
         }
 

@@ -47,10 +47,10 @@ final class TenantThrottleTest {
     /** Brings the rate to its lowest, and gives the loud tenant a debt of about 4 seconds. */
     private void slowDownQuietTenant() {
         for (int i = 0; i < 2; i++) {
-            loud.moved(TenantThrottle.LARGE_BYTES);
+            loud.charge(TenantThrottle.LARGE_BYTES);
             call(quiet, 900);
         }
-        loud.moved(8 * MIB);
+        loud.charge(8 * MIB);
     }
 
     @Test
@@ -74,10 +74,21 @@ final class TenantThrottleTest {
     }
 
     @Test
+    void largeEventsOfWatchesDoNotStarveAList() {
+        slowDownQuietTenant();
+        list("list");
+        for (int i = 0; i < 5; i++) {
+            loud.moved(16 * MIB);
+            pass(1_000);
+        }
+        assertEquals(List.of("list"), served);
+    }
+
+    @Test
     void theLimitEndsOnceNobodyIsSlow() {
         slowDownQuietTenant();
         pass(100_000);
-        loud.moved(500 * MIB);
+        loud.charge(500 * MIB);
         list("list");
         assertEquals(List.of("list"), served);
     }
@@ -85,11 +96,11 @@ final class TenantThrottleTest {
     @Test
     void aTenantThatSlowsDownOnlyItselfDoesNotWait() {
         for (int i = 0; i < 10; i++) {
-            loud.moved(16 * MIB);
+            loud.charge(16 * MIB);
             call(loud, 900);
             call(quiet, 5);
         }
-        loud.moved(16 * MIB);
+        loud.charge(16 * MIB);
         list("list");
         assertEquals(List.of("list"), served);
     }
@@ -98,10 +109,10 @@ final class TenantThrottleTest {
     void aNeighbourThatIsAlwaysSlowDelaysNobody() {
         for (int i = 0; i < 100; i++) call(quiet, 200);
         for (int i = 0; i < 10; i++) {
-            loud.moved(16 * MIB);
+            loud.charge(16 * MIB);
             call(quiet, 250);
         }
-        loud.moved(16 * MIB);
+        loud.charge(16 * MIB);
         list("list");
         assertEquals(List.of("list"), served);
     }
