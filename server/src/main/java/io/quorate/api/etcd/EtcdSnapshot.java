@@ -53,18 +53,7 @@ final class EtcdSnapshot {
         var describe = DescribeKeyspaceRequest.newBuilder().setName(call.node().keyspace().name());
         return call.ask(KeyspacesGrpc.getDescribeMethod(), describe.build())
                 .thenCompose(this::begin)
-                .thenCompose(
-                        _ ->
-                                call.ask(
-                                        LoadingGrpc.getDumpLeasesMethod(),
-                                        DumpLeasesRequest.getDefaultInstance()))
-                .thenAccept(
-                        dumped ->
-                                send(
-                                        () -> {
-                                            file.leases(dumped.getLeasesList());
-                                            file.finish();
-                                        }));
+                .thenRun(() -> send(() -> file.finish()));
     }
 
     private CompletableFuture<Void> begin(KeyspaceResponse described) {
@@ -82,9 +71,16 @@ final class EtcdSnapshot {
                                                             described.getKeyspace(),
                                                             revision));
                             var all = new CompletableFuture<Void>();
-                            sendKeys(first, all);
-                            return all;
+                            return sendLeases()
+                                    .thenRun(() -> sendKeys(first, all))
+                                    .thenCompose(_ -> all);
                         });
+    }
+
+    /** The leases are read early, because they may end while a slow client reads the keys. */
+    private CompletableFuture<Void> sendLeases() {
+        return call.ask(LoadingGrpc.getDumpLeasesMethod(), DumpLeasesRequest.getDefaultInstance())
+                .thenAccept(dumped -> send(() -> file.leases(dumped.getLeasesList())));
     }
 
     private CompletableFuture<DumpKeysResponse> page(ByteString after) {
