@@ -173,7 +173,7 @@ public final class KnownRights {
                 || user.seesAny(id -> select(id).filter(its -> its.group().isFirst()).isPresent());
     }
 
-    /** Whether a user's home has this group to itself. */
+    /** Whether a keyspace that a user owns has this group to itself. */
     boolean ownsGroup(Privileges user, GroupId group) {
         return keyspaceOf(group).filter(its -> user.owns(its.id())).isPresent();
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.Compare;
@@ -121,8 +122,13 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return RequiredPermissions.mayDump(keyspace(context), user);
     }
 
+    /**
+     * Whether the user may write in the group. A tenant may not change the default keyspace's
+     * revisions.
+     */
     public boolean mayWriteSomewhere() {
-        return user.has(Right.WRITE) && known.sharesGroup(user, group);
+        boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
+        return user.has(Right.WRITE) && !(isTenant && group.isFirst());
     }
 
     public boolean sees(String keyspace) {

@@ -1,5 +1,6 @@
 package io.quorate.api.group;
 
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.ReadGuard;
@@ -128,10 +129,14 @@ public record KeyspaceResolver(
     /**
      * Runs a task once this node has applied every entry committed so far in the metadata group.
      *
-     * @param then may throw a gRPC error, which fails the call
+     * @param then runs with the call's permit. It may throw a gRPC error, which fails the call
      */
     public void catchUp(StreamObserver<?> call, Runnable then) {
-        confirm(Keyspaces.DEFAULT_NAME, failureCallback(call), _ -> Responses.checked(call, then));
+        Runnable inCall = Context.current().wrap(then);
+        confirm(
+                Keyspaces.DEFAULT_NAME,
+                failureCallback(call),
+                _ -> Responses.checked(call, inCall));
     }
 
     /** The callback that ends a call with the reason why its read failed. */

@@ -61,9 +61,31 @@ public final class Privileges {
         return hasGrant(grant -> grant.right().includes(right));
     }
 
-    /** Whether this keyspace is the user's home. */
     public boolean owns(int keyspace) {
-        return user.hasHome() && user.home() == keyspace;
+        return ownsAny(id -> id == keyspace);
+    }
+
+    /**
+     * Whether the user owns one of these keyspaces. A user with a home owns that, and each other
+     * keyspace that its grants name and let it read and write whole.
+     */
+    public boolean ownsAny(IntPredicate keyspaces) {
+        return user.hasHome()
+                && hasGrant(
+                        grant ->
+                                grant.right() == Right.WRITE
+                                        && grant.keyspace() != Grant.ALL_KEYSPACES
+                                        && keyspaces.test(grant.keyspace())
+                                        && covers(
+                                                Right.READ,
+                                                grant.keyspace(),
+                                                Bytes.EMPTY,
+                                                Bytes.EMPTY)
+                                        && covers(
+                                                Right.WRITE,
+                                                grant.keyspace(),
+                                                Bytes.EMPTY,
+                                                Bytes.EMPTY));
     }
 
     public boolean hasAnyRight() {

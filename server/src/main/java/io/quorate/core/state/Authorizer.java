@@ -80,8 +80,7 @@ record Authorizer(
 
     private boolean isAllowed(Command.By request, Privileges user) {
         return RequiredPermissions.areMet(request, user)
-                || (request.command() instanceof Command.Compact
-                        && isOnlyKeyspace.test(user.user().home()));
+                || (request.command() instanceof Command.Compact && user.ownsAny(isOnlyKeyspace));
     }
 
     /** Authorizes this group's part of a transaction, as the user who began the transaction. */

@@ -16,11 +16,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.quorate.client.Bytes;
 import io.quorate.client.Credentials;
+import io.quorate.client.Grant;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.QuorumSettings;
+import io.quorate.client.Right;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.Eventually;
@@ -271,7 +273,7 @@ class TenantsIT {
                                 .credentials(Credentials.password("root", "the password"))
                                 .build());
         root.keyspaces().createPlaced("shop", KeyspaceLimits.NONE, 1, "");
-        root.keyspaces().createInNewGroup("secret", KeyspaceLimits.NONE);
+        root.keyspaces().createPlaced("secret", KeyspaceLimits.NONE, 1, "");
         root.keyspaces().createQuorum("carts", KeyspaceLimits.NONE, QuorumSettings.DEFAULT);
         assertEquals(
                 Reason.INVALID,
@@ -330,6 +332,7 @@ class TenantsIT {
                 DENIED,
                 () -> ann.call(AuthGrpc.getUserListMethod(), Etcd.Empty.getDefaultInstance()));
         aPasswordWorksAtThePort();
+        aWholeGrantAllowsCompaction(key, address);
         aNewHomeEndsTheWatches(key, address, revision);
 
         root.keyspaces().delete("secret");
@@ -359,6 +362,7 @@ class TenantsIT {
             assertEquals(
                     List.of("shop"),
                     ann.keyspaces().list().keyspaces().stream().map(Keyspace::name).toList());
+            assertEquals(1, ann.placement().status().groups().size());
             assertTrue(ann.keyspace("shop").get(Bytes.utf8("k")).kv().isPresent());
             String unnamed =
                     assertThrows(KvException.class, () -> ann.get(Bytes.utf8("k"))).getMessage();
@@ -373,6 +377,27 @@ class TenantsIT {
                         Reason.PERMISSION_DENIED,
                         assertThrows(KvException.class, inFirstGroup).reason());
         }
+    }
+
+    private void aWholeGrantAllowsCompaction(String key, String address) {
+        root.keyspaces().createInNewGroup("events", KeyspaceLimits.NONE);
+        root.roles().add("events");
+        root.roles()
+                .grant(
+                        "events",
+                        List.of(
+                                Grant.of(Right.READ, "events", Grant.ALL_KEYS),
+                                Grant.of(Right.WRITE, "events", Grant.ALL_KEYS)));
+        root.users().grantRole("ann", "events");
+        var events = opened(EtcdClient.with(address, "token", key, "quorate-keyspace", "events"));
+        events.put(KEY, KEY);
+        var compaction = Etcd.CompactionRequest.newBuilder().setRevision(events.put(KEY, KEY));
+        events.call(KVGrpc.getCompactMethod(), compaction.build());
+        var past =
+                Etcd.RangeRequest.newBuilder()
+                        .setKey(KEY)
+                        .setRevision(compaction.getRevision() - 1);
+        assertRefused("compacted", () -> events.range(past));
     }
 
     private void aPasswordWorksAtThePort() {
