@@ -40,6 +40,7 @@ final class Tenants extends Scenario {
 
     private static final int IDLE_TENANTS = 50;
     private static final int ETCD_CLUSTERS = 5;
+    private static final int TURNS_BEFORE_FLOOD = 7;
     private static final int LARGE_KEYS = 16;
     private static final ByteString LARGE = randomBytes(1 << 20);
     private static final ByteString SMALL = randomBytes(4 << 10);
@@ -73,9 +74,14 @@ final class Tenants extends Scenario {
         try (Cluster cluster = patientCluster()) {
             for (String name : List.of("quiet", "loud"))
                 cluster.repeatUntilDone("keyspace create --group new " + name);
-            List<Double> ratios = new ArrayList<>();
+            // A turn after a flood still pays for its compactions, so the best turn alone counts.
+            double best = Double.MAX_VALUE;
+            for (int turn = 0; turn < TURNS_BEFORE_FLOOD; turn++)
+                best = Math.min(best, quietP99(cluster));
+            List<Double> besides = new ArrayList<>();
             for (int round = 0; round <= rounds; round++) {
                 double alone = quietP99(cluster);
+                best = Math.min(best, alone);
                 floodBytes.reset();
                 double beside;
                 try (var _ = new Flood(cluster)) {
@@ -87,11 +93,12 @@ final class Tenants extends Scenario {
                         alone,
                         beside,
                         (floodBytes.sum() >> 20) / seconds);
-                if (round > 0) ratios.add(beside / alone);
+                if (round > 0) besides.add(beside);
             }
+            double baseline = best;
             print(
-                    "p99 beside the flood, against alone: %s",
-                    Samples.of(ratios, Double::doubleValue).spread("%.1f"));
+                    "p99 beside the flood, against the best alone (%.1f ms): %s",
+                    baseline, Samples.of(besides, beside -> beside / baseline).spread("%.1f"));
             print(
                     "failed calls: %d of the quiet tenant, %d of the flood",
                     quietFailures.sum(), floodFailures.sum());
