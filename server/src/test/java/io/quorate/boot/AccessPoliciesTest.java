@@ -79,8 +79,8 @@ final class AccessPoliciesTest {
             table(
                     """
             Health OPEN, ServerReflection SIGNED_IN,
-                    Peer MEMBER, Clients SIGNED_IN, Leases LEASE,
-                    Digests OBSERVE, History OPERATE, History/SkipRevisions WRITE,
+                    Peer MEMBER, Clients IN_GROUP, Leases LEASE,
+                    Digests OBSERVE, History OPERATE_OR_OWN, History/SkipRevisions WRITE,
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
             Loading DUMP, Loading/Load LOAD, Transactions OBSERVE, Transactions/Pause BACKUP,
@@ -219,13 +219,13 @@ final class AccessPoliciesTest {
 
     private static Set<Right> needed(String demand) {
         return switch (demand) {
-            case "SIGNED_IN", "SIGNED_IN_OR_NODE" -> Set.of();
+            case "SIGNED_IN", "SIGNED_IN_OR_NODE", "IN_GROUP" -> Set.of();
             case "VISIBLE" -> Set.of(RIGHT_READ);
             case "LOCK" -> Set.of(RIGHT_LOCK, RIGHT_LEASE);
             case "ROOT_OR_SELF" -> Set.of(RIGHT_ROOT);
             case "DUMP" -> Set.of(RIGHT_BACKUP);
             case "LOAD" -> Set.of(RIGHT_OPERATE, RIGHT_READ, Right.RIGHT_WRITE);
-            case "RECOVER" -> Set.of(RIGHT_OPERATE);
+            case "RECOVER", "OPERATE_OR_OWN" -> Set.of(RIGHT_OPERATE);
             default -> Set.of(Right.valueOf("RIGHT_" + demand));
         };
     }
