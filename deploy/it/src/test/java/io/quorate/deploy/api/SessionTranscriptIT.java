@@ -35,9 +35,8 @@ class SessionTranscriptIT {
                     Pattern.compile("(?<=cluster )[0-9a-f]{16}"),
                     Pattern.compile("(?<=term )\\d+"));
 
-    /** Whether the deadline cuts off a last attempt, before or after it is sent, is chance. */
-    private static final Pattern ASKED_AGAIN =
-            Pattern.compile(", then no (answer|connection) in time");
+    /** Whether a member that was behind had time to say so twice is chance. */
+    private static final String ASKED_AGAIN = ", then no answer in time";
 
     /** So is whether a member still knew that it was fresh enough, or had to ask the leader. */
     private static final Pattern KNOWN_STALENESS = Pattern.compile("\\d+ ms or more (?=before)");
@@ -66,8 +65,8 @@ class SessionTranscriptIT {
     private static List<String> same(List<String> lines) {
         List<String> same = new ArrayList<>();
         for (String line : lines) {
-            String each = ASKED_AGAIN.matcher(line).replaceAll("");
-            each = KNOWN_STALENESS.matcher(each).replaceAll("");
+            String each = line;
+            each = KNOWN_STALENESS.matcher(each.replace(ASKED_AGAIN, "")).replaceAll("");
             for (Pattern varying : VARYING) each = varying.matcher(each).replaceAll("*");
             same.add(each);
         }
