@@ -255,9 +255,8 @@ final class RevisionImport {
         long newest = etcd.revision();
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
-        // The keyspace may have only a part of its last revision, so that one is read again. It
-        // must
-        // be above the compacted one, of which etcd has dropped the deletes.
+        // The keyspace may have only a part of its last revision, so that one is read again.
+        // It must be above the compacted one, of which etcd has dropped the deletes.
         Optional<LoadState.Progress> usable =
                 state.loading()
                         .filter(

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /** Stands in for the listener of a call whose handler starts later. Runs on the event loop. */
 final class DeferredListener<Q> extends ServerCall.Listener<Q> {
 
-    /** The events so far. They are few, because only the handler asks for requests. */
+    /** Events for the handler. They are few, because no request is read before it starts. */
     private final Queue<Consumer<ServerCall.Listener<Q>>> missed = new ArrayDeque<>();
 
     private Optional<ServerCall.Listener<Q>> handler = Optional.empty();

@@ -46,7 +46,7 @@ final class EtcdRouter {
         Optional.ofNullable(groups.remove(group)).ifPresent(EtcdGroup::drop);
     }
 
-    /** Whether a call means the default keyspace, whoever has made it. */
+    /** Whether a call means the default keyspace for every user. */
     boolean isOfDefault(EtcdCaller caller) {
         return caller.named().isEmpty() && !access.hasHomes();
     }

@@ -3,7 +3,7 @@ package io.quorate.api.etcd;
 import com.google.protobuf.ByteString;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.quorate.call.ApiError;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.DumpKeysRequest;
@@ -57,8 +57,7 @@ final class EtcdSnapshot {
     }
 
     private CompletableFuture<Void> begin(KeyspaceResponse described) {
-        if (described.getKeyspace().hasLoading())
-            throw ApiError.KEYSPACE_LOADING.notDone("the keyspace is loading");
+        if (described.getKeyspace().hasLoading()) throw KeyspaceErrors.loading();
         return page(ByteString.EMPTY)
                 .thenCompose(
                         first -> {

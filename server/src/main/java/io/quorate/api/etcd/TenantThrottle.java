@@ -37,7 +37,7 @@ final class TenantThrottle {
 
     private static final int SLOW_FACTOR = 4;
 
-    /** Above this many tenants, all begin anew, because most were then deleted. */
+    /** The table of tenants is cleared above this size, to drop deleted keyspaces. */
     private static final int TENANTS_MAX = 4_096;
 
     private final ScheduledExecutorService loop;

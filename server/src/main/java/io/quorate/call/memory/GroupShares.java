@@ -11,7 +11,7 @@ import java.util.Map;
  */
 public final class GroupShares {
 
-    /** Above this many shares, all begin anew, because most are then those of ended groups. */
+    /** The table of shares is cleared above this size, to drop deleted groups. */
     private static final int SHARES_MAX = 4_096;
 
     private final RequestBudget requests;

@@ -167,8 +167,8 @@ public final class EtcdHistory implements AutoCloseable {
         }
 
         /** Takes the events that have come, and waits for a response at most this long. */
-        public List<Event> take(Duration patience) {
-            return read(() -> numbered(watch.take(patience)));
+        public List<Event> take(Duration maxWait) {
+            return read(() -> numbered(watch.take(maxWait)));
         }
 
         private List<Event> numbered(List<WatchResponse> responses) {

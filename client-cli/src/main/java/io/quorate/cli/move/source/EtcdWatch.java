@@ -62,8 +62,8 @@ final class EtcdWatch extends ClientCall.Listener<WatchResponse> implements Auto
      *
      * @throws io.grpc.StatusRuntimeException if the watch has ended and none is left
      */
-    synchronized List<WatchResponse> take(Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    synchronized List<WatchResponse> take(Duration maxWait) {
+        long deadline = System.nanoTime() + maxWait.toNanos();
         try {
             while (queued.isEmpty() && end.isEmpty() && deadline - System.nanoTime() > 0)
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
