@@ -308,7 +308,9 @@ public final class CallMachine {
         Reason silence = now >= deadlineNanos ? Reason.DEADLINE_PASSED : Reason.CONNECTION_LOST;
         String overdue = sent == Sent.MAYBE ? "no answer in time" : "no connection in time";
         String what = state == State.ABANDONING && !cancelled ? overdue : message;
-        errors.silent(target, what);
+        // A retry that the deadline cut off before it was sent says nothing new about a member.
+        boolean isCutOff = state == State.ABANDONING && sent != Sent.MAYBE;
+        if (!isCutOff || !errors.hasRefused(target)) errors.silent(target, what);
         if (!cancelled) routing.failed(target);
         if (isIdempotent() && sent == Sent.MAYBE) mayBeDone = true;
         if (kind == CallKind.WRITE && sent == Sent.MAYBE) {

@@ -161,6 +161,21 @@ final class CallMachineTest extends CallCases {
     }
 
     @Test
+    void aRetryThatTheDeadlineCutsOffUnsentLeavesTheLastRefusal() {
+        var get = call(CallKind.LINEARIZABLE_READ);
+        get.step(0, STARTED);
+        get.step(1, refused(Reason.NO_LEADER));
+        get.step(2, refused(Reason.NO_LEADER));
+        pause(get.step(3, refused(Reason.NO_LEADER)));
+        get.step(DEADLINE - 1, UNCONNECTED);
+        assertEquals(ABANDON, get.step(DEADLINE, UNCONNECTED));
+
+        Failure failure = failure(get.step(DEADLINE, new Input.Broken(Sent.NEVER, "cancelled")));
+        assertEquals(Reason.NO_LEADER, failure.reason());
+        assertFalse(failure.toString().contains("no connection"), failure::toString);
+    }
+
+    @Test
     void anEndpointThatHungAndAnswersIsInItsPlaceAgain() {
         routing.failed(routing.configured().get(1));
         routing.responded(routing.configured().get(1));
