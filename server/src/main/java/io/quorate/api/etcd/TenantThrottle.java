@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
  * Delays a tenant's large calls while they slow down other tenants. Runs on the event loop.
  *
  * <p>Each tenant may move large messages at the same rate. The rate has no limit until a call of a
- * tenant without large messages takes much longer than usual. Each such call cuts the rate, which
- * then grows again. So a node that has room for all throttles nobody.
+ * tenant without large messages takes much longer than usual. Each such call cuts the rate to a
+ * part of what is being moved, and it then grows again. So a node that has room for all throttles
+ * nobody.
  */
 final class TenantThrottle {
 
@@ -22,6 +23,9 @@ final class TenantThrottle {
     static final int LARGE_BYTES = 256 << 10;
 
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
+
+    /** A cut begins at no less, so one slow call beside a small burst does little harm. */
+    private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
     /** A higher rate means no limit. */
     private static final double BYTES_PER_SECOND_MAX = 1 << 30;
@@ -50,6 +54,11 @@ final class TenantThrottle {
     /** The time until which some tenant's large messages may be the cause of a slow call. */
     private long largeUntil;
 
+    /** The bytes of large messages that can wait, decayed so that they cover about a second. */
+    private double recentBytes;
+
+    private long recentAt;
+
     TenantThrottle(ScheduledExecutorService loop, LongSupplier nanoTime) {
         this.loop = loop;
         this.nanoTime = nanoTime;
@@ -67,6 +76,10 @@ final class TenantThrottle {
 
     private double rate() {
         return rateAtCut * Math.pow(2, (double) (now() - cutAt) / DOUBLING_NANOS);
+    }
+
+    private double recentBytesPerSecond() {
+        return recentBytes * Math.exp((double) (recentAt - now()) / SECOND);
     }
 
     private boolean isLimited() {
@@ -123,8 +136,11 @@ final class TenantThrottle {
 
         /** Counts a message of a call that can wait. A large one delays the next such call. */
         void charge(int bytes) {
-            if (bytes >= LARGE_BYTES && isLimited()) {
-                long now = now();
+            if (bytes < LARGE_BYTES) return;
+            long now = now();
+            recentBytes = recentBytesPerSecond() + bytes;
+            recentAt = now;
+            if (isLimited()) {
                 long cost = (long) (bytes / rate() * SECOND);
                 paidUntil = Math.min(Math.max(paidUntil, now) + cost, now + DEBT_NANOS_MAX);
             }
@@ -151,8 +167,8 @@ final class TenantThrottle {
                 usualNanos += (nanos - usualNanos) / 32;
             // Calls that began before the last cut say nothing about the new rate.
             if (!isBesideLarge || excess <= 1 || startedAt < cutAt) return;
-            double rate = Math.min(rate(), BYTES_PER_SECOND_MAX) / (2 * excess);
-            rateAtCut = Math.max(BYTES_PER_SECOND_MIN, rate);
+            double used = Math.max(recentBytesPerSecond(), BYTES_PER_SECOND_TO_CUT_MIN);
+            rateAtCut = Math.max(BYTES_PER_SECOND_MIN, Math.min(rate(), used) / (2 * excess));
             cutAt = now();
         }
     }

@@ -10,6 +10,7 @@ import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * A tenant's call, which the {@link TenantThrottle} measures and may delay. Runs on the event loop.
@@ -46,10 +47,24 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
     }
 
-    private static boolean mayBeLarge(Object request) {
-        return request instanceof Etcd.RangeRequest range
-                ? !range.getRangeEnd().isEmpty() && !range.getCountOnly()
-                : sizeOf(request) >= TenantThrottle.LARGE_BYTES;
+    static boolean mayBeLarge(Object request) {
+        return switch (request) {
+            case Etcd.RangeRequest range -> isList(range);
+            case Etcd.TxnRequest txn when hasList(txn) -> true;
+            default -> sizeOf(request) >= TenantThrottle.LARGE_BYTES;
+        };
+    }
+
+    private static boolean isList(Etcd.RangeRequest range) {
+        return !range.getRangeEnd().isEmpty() && !range.getCountOnly();
+    }
+
+    private static boolean hasList(Etcd.TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .anyMatch(
+                        op ->
+                                isList(op.getRequestRange())
+                                        || (op.hasRequestTxn() && hasList(op.getRequestTxn())));
     }
 
     /** Wraps the call's listener. A unary call is served at its half-close, so that is delayed. */

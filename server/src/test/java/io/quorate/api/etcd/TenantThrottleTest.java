@@ -3,13 +3,17 @@ package io.quorate.api.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.ByteString;
+
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.etcd.Etcd;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 final class TenantThrottleTest {
 
@@ -115,5 +119,38 @@ final class TenantThrottleTest {
         loud.charge(16 * MIB);
         list("list");
         assertEquals(List.of("list"), served);
+    }
+
+    @Test
+    void theFirstSlowCallCutsTheRateBelowWhatTheFloodUses() {
+        loud.charge(64 * MIB);
+        call(quiet, 80);
+        loud.charge(8 * MIB);
+        list("list");
+        pass(900);
+        assertEquals(List.of(), served);
+        pass(300);
+        assertEquals(List.of("list"), served);
+    }
+
+    @Test
+    void aListInATransactionMayWaitButAGetMayNot() {
+        var get = Etcd.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
+        var withGet =
+                Etcd.TxnRequest.newBuilder()
+                        .addFailure(Etcd.RequestOp.newBuilder().setRequestRange(get))
+                        .build();
+        var list = get.setRangeEnd(ByteString.copyFromUtf8("b"));
+        var withList =
+                Etcd.TxnRequest.newBuilder()
+                        .addFailure(Etcd.RequestOp.newBuilder().setRequestRange(list))
+                        .build();
+        var nested =
+                Etcd.TxnRequest.newBuilder()
+                        .addSuccess(Etcd.RequestOp.newBuilder().setRequestTxn(withList))
+                        .build();
+        assertEquals(
+                List.of(false, true, true),
+                Stream.of(withGet, withList, nested).map(ThrottledCall::mayBeLarge).toList());
     }
 }
