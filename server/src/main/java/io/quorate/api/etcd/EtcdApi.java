@@ -39,6 +39,7 @@ import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
 import io.quorate.peer.LocalNodeInfo;
 import io.quorate.transport.Responses;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Member;
 
 import org.slf4j.Logger;
@@ -383,11 +384,20 @@ public final class EtcdApi {
         }
         if (router.get().isOfDefault(caller) || isExcluded())
             return start(ofDefault, caller, client, headers, handler);
-        CompletableFuture<EtcdNode> node = router.get().route(caller);
-        if (EtcdMethods.needsNoKeyspace(client.getMethodDescriptor()))
-            node = node.exceptionally(_ -> ofDefault);
+        MethodDescriptor<Q, A> method = client.getMethodDescriptor();
+        CompletableFuture<EtcdNode> node = router.get().route(caller, method);
+        if (EtcdMethods.needsNoKeyspace(method))
+            node = node.exceptionally(why -> withoutKeyspace(ofDefault, method, why));
         return DeferredListener.after(
                 node, client, its -> start(its, caller, client, headers, handler));
+    }
+
+    /** A client may sign in and find members without a keyspace, but not those of a deleted one. */
+    private static EtcdNode withoutKeyspace(
+            EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
+        if (EtcdMethods.inspectsMember(method)
+                && EtcdErrors.has(why, ErrorReason.KEYSPACE_NOT_FOUND)) throw status(why);
+        return ofDefault;
     }
 
     private <Q, A> ServerCall.Listener<Q> start(
@@ -417,6 +427,8 @@ public final class EtcdApi {
     private static Optional<StatusRuntimeException> whyNot(
             EtcdNode node, EtcdCaller caller, MethodDescriptor<?, ?> method) {
         boolean isOfMember = caller.port() != Port.CLIENTS;
+        if (isOfMember && node.first().isExcluded())
+            return Optional.of(EtcdAvailability.turnedAway());
         if (isOfMember
                 ? node.keyspace().isDefault() || !EtcdMethods.isForwarded(method)
                 : !node.keyspace().isDefault() && !EtcdMethods.isForTenants(method))

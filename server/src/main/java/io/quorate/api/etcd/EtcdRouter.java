@@ -1,19 +1,24 @@
 package io.quorate.api.etcd;
 
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.CallAuthorizer;
 import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.ErrorReason;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Decides which keyspace a call of etcd's API means, and whether this node serves it. A keyspace
@@ -21,8 +26,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class EtcdRouter {
 
-    /** How long a call waits for this node to open a group that was just created. */
-    private static final int OPENING_RETRIES = 200;
+    /** How long a call waits for an election, or for this node to open a new group. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
     private final EtcdNode ofDefault;
     private final AccessControl access;
@@ -52,8 +57,23 @@ final class EtcdRouter {
     }
 
     /** This node as a caller's keyspace sees it. */
-    CompletableFuture<EtcdNode> route(EtcdCaller caller) {
-        return select(caller).thenCompose(keyspace -> route(keyspace, OPENING_RETRIES));
+    CompletableFuture<EtcdNode> route(EtcdCaller caller, MethodDescriptor<?, ?> method) {
+        long deadline = System.nanoTime() + WAIT_NANOS;
+        if (!caller.needsLeader() || method.getType().serverSendsOneMessage())
+            return select(caller).thenCompose(keyspace -> locate(keyspace, deadline));
+        return selectDespiteElection(caller, deadline)
+                .thenCompose(keyspace -> locateWithLeader(keyspace, deadline));
+    }
+
+    /** An election in group 1, which confirms the caller's rights, must not end a stream. */
+    private CompletableFuture<SelectedKeyspace> selectDespiteElection(
+            EtcdCaller caller, long deadline) {
+        return EtcdErrors.fallBack(
+                select(caller),
+                ErrorReason.NOT_CONFIRMED,
+                () ->
+                        pause(deadline, EtcdError.NO_LEADER::exception)
+                                .thenCompose(_ -> selectDespiteElection(caller, deadline)));
     }
 
     private CompletableFuture<SelectedKeyspace> select(EtcdCaller caller) {
@@ -81,7 +101,22 @@ final class EtcdRouter {
         return found;
     }
 
-    private CompletableFuture<EtcdNode> route(SelectedKeyspace keyspace, int retries) {
+    /**
+     * Waits until a stream can be forwarded to a leader. Only this wait ends a forwarded stream
+     * with "no leader": see {@link ResumableStream}.
+     */
+    private CompletableFuture<EtcdNode> locateWithLeader(SelectedKeyspace keyspace, long deadline) {
+        return locate(keyspace, deadline)
+                .thenCompose(
+                        node ->
+                                node.isLocal() || isHealthy(keyspace)
+                                        ? CompletableFuture.completedFuture(node)
+                                        : pause(deadline, EtcdError.NO_LEADER::exception)
+                                                .thenCompose(
+                                                        _ -> locateWithLeader(keyspace, deadline)));
+    }
+
+    private CompletableFuture<EtcdNode> locate(SelectedKeyspace keyspace, long deadline) {
         if (keyspace.isQuorum())
             throw GrpcErrors.unsupported(
                     "'"
@@ -93,7 +128,13 @@ final class EtcdRouter {
         if (local.isPresent() || ofDefault.dispatcher().router().isPlaced(keyspace.group()))
             return CompletableFuture.completedFuture(
                     ofDefault.in(keyspace, local.orElse(ofDefault.first())));
-        if (retries == 0) throw EtcdAvailability.turnedAway();
+        return pause(deadline, EtcdAvailability::turnedAway)
+                .thenCompose(_ -> locate(keyspace, deadline));
+    }
+
+    /** Waits before the next attempt, or throws {@code tooLate} after the deadline. */
+    private CompletableFuture<Void> pause(long deadline, Supplier<StatusRuntimeException> tooLate) {
+        if (System.nanoTime() - deadline >= 0) throw tooLate.get();
         var later = new CompletableFuture<Void>();
         var _ =
                 ofDefault
@@ -102,7 +143,7 @@ final class EtcdRouter {
                                 () -> later.complete(null),
                                 EtcdCall.RETRY_MILLIS,
                                 TimeUnit.MILLISECONDS);
-        return later.thenCompose(_ -> route(keyspace, retries - 1));
+        return later;
     }
 
     private Optional<EtcdGroup> served(GroupId group) {

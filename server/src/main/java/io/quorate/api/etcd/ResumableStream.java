@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.ApiError;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.v1.ErrorReason;
@@ -57,12 +58,21 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
                         });
     }
 
+    /**
+     * A forwarded stream never passes "no leader" on, because one replica may just have died or be
+     * starting. Its client opens it again, and {@link EtcdRouter} then waits for a leader.
+     */
     private boolean isBrokenByReplica(Status status, Metadata trailers) {
         if (status.isOk()) return false;
         ErrorReason reason = GrpcErrors.detailOf(status.asRuntimeException(trailers)).getReason();
-        if (node.isLocal()) return reason == ErrorReason.NO_LEADER && !node.group().serves();
-        return isAnswered
-                && (reason == ErrorReason.NO_LEADER || reason == ErrorReason.UNAUTHENTICATED);
+        boolean isNoLeader =
+                EtcdError.NO_LEADER.is(status)
+                        || ApiError.of(reason)
+                                .flatMap(ApiError::etcd)
+                                .filter(EtcdError.NO_LEADER::equals)
+                                .isPresent();
+        if (node.isLocal()) return isNoLeader && !node.group().serves();
+        return isNoLeader || (isAnswered && reason == ErrorReason.UNAUTHENTICATED);
     }
 
     private boolean hasOtherHome(AccessControl access) {

@@ -240,7 +240,9 @@ class TenantsIT {
     private void healthIsThatOfTheOwnGroup() throws Exception {
         KvdNode left = others().getFirst();
         assertEquals(200, health(ports.get(left.id())));
-        cluster.node(holder()).kill();
+        KvdNode holder = cluster.node(holder());
+        var needsLeader = opened(EtcdClient.with(ports.get(left.id()), "hasleader", "true"));
+        holder.kill();
         Eventually.holds(
                 () ->
                         assertEquals(
@@ -250,10 +252,23 @@ class TenantsIT {
                                                 List.of(
                                                         health(ports.get(left.id())),
                                                         health(left.clientAddress())))));
-        assertRefused(
-                "no leader",
-                () -> get(opened(EtcdClient.with(ports.get(left.id()), "hasleader", "true"))));
+        assertRefused("no leader", () -> get(needsLeader));
         opened(new EtcdClient(left.clientAddress())).put(KEY, KEY);
+        aNewWatchWaitsForALeader(needsLeader, holder);
+    }
+
+    /** etcd's Go client gives a watch up at "no leader", so that must not come at once. */
+    private void aNewWatchWaitsForALeader(EtcdClient needsLeader, KvdNode holder) throws Exception {
+        long begun = System.nanoTime();
+        var refused = assertThrows(StatusException.class, needsLeader.watch(from(1))::read);
+        assertEquals("UNAVAILABLE: etcdserver: no leader", refused.getMessage());
+        assertTrue(Duration.ofNanos(System.nanoTime() - begun).toSeconds() >= 7);
+
+        cluster.start(holder, "--etcd-listen=shop=" + ports.get(holder.id()));
+        holder.awaitReady();
+        var watch = needsLeader.watch(from(0));
+        assertTrue(watch.read().getCreated());
+        watch.cancel("the test has its watch", null);
     }
 
     @Test
@@ -339,6 +354,9 @@ class TenantsIT {
         root.keyspaces().createInNewGroup("secret", KeyspaceLimits.NONE);
         Eventually.holds(
                 () -> assertRefused("home keyspace of this user was deleted", () -> get(ann)));
+        assertRefused(
+                "home keyspace of this user was deleted",
+                () -> ann.call(ClusterGrpc.getMemberListMethod(), Etcd.Empty.getDefaultInstance()));
         assertEquals(Map.of("ann", ""), root.users().homes().byUser());
     }
 
