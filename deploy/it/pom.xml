@@ -166,6 +166,7 @@
           <excludes>
             <!-- These run at night, or if they are named. The full tier has chaos on containers. -->
             <exclude>**/ChaosIT.java</exclude>
+            <exclude>**/TxnChaosIT.java</exclude>
             <exclude>**/BuilderImageIT.java</exclude>
             <exclude>**/TurnOnTlsIT.java</exclude>
             <exclude>**/KubeApiServerLoadIT.java</exclude>

@@ -1,5 +1,6 @@
 package io.quorate.deploy.chaos;
 
+import io.quorate.cli.verify.Finding;
 import io.quorate.client.DigestComparison;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.GroupKeyspaces;
@@ -8,16 +9,19 @@ import io.quorate.deploy.harness.Polling;
 import io.quorate.verify.History;
 import io.quorate.verify.Verdict;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * One round: a cluster of its own, four kinds of clients, the faults that a seed draws, and the
+ * One round: a cluster of its own, five kinds of clients, the faults that a seed draws, and the
  * verdict. What the mixed clients and those of a quorum keyspace saw is checked by the checkers of
- * {@code kvctl verify}, what was written once by each member's own state, and what was counted by
- * the sums. Then, without load, come {@link PartitionScenario} and {@link ReadRepairScenario}.
+ * {@code kvctl verify}, what was written once by each member's own state, and what was counted or
+ * transferred by the sums. Then, without load, come {@link PartitionScenario} and {@link
+ * ReadRepairScenario}.
  */
 final class ChaosRound {
 
@@ -27,6 +31,9 @@ final class ChaosRound {
     private static final String APART = "apart";
 
     private static final List<String> KEYSPACES = List.of("default", APART);
+
+    private static final int TRANSFER_CLIENTS = 2;
+    private static final Duration TRANSFER_PAUSE = Duration.ofMillis(100);
 
     private final long seed;
     private final ChaosTarget target;
@@ -58,7 +65,9 @@ final class ChaosRound {
     private Result run(KvClient client) {
         try (var quorum = new RingWorkload(target.addresses(), seed);
                 var writers = new DurabilityWorkload(target.addresses(), timeline);
-                var counters = new CounterWorkload(target.addresses(), KEYSPACES)) {
+                var counters = new CounterWorkload(target.addresses(), KEYSPACES);
+                var transfers = new TransferWorkload(client, KEYSPACES)) {
+            transfers.start(TRANSFER_CLIENTS, TRANSFER_PAUSE, new SplittableRandom(seed));
             List<MixedWorkload> mixed =
                     KEYSPACES.stream()
                             .map(name -> new MixedWorkload(client, name, target.addresses(), seed))
@@ -73,6 +82,8 @@ final class ChaosRound {
             }
             counters.stop();
             writers.stop();
+            List<Finding> ofTransfers = transfers.check();
+            if (!Finding.worst(ofTransfers).holds()) violations.add("transactions: " + ofTransfers);
             violations.addAll(quorum.check());
             Map<String, History> seen = new TreeMap<>();
             for (MixedWorkload each : mixed) {

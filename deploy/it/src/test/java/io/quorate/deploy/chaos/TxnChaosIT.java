@@ -4,16 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.cli.verify.Accounts;
 import io.quorate.cli.verify.Finding;
-import io.quorate.cli.verify.TxnWorkload;
-import io.quorate.client.KvClient;
-import io.quorate.client.KvException;
 import io.quorate.deploy.container.WithDocker;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
-import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.Polling;
@@ -28,8 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * Transfers over four groups of both engines, in containers that are killed and partitioned. The
@@ -44,67 +39,55 @@ class TxnChaosIT {
     private static final int FAULTS = Integer.getInteger("chaos.txn.faults", 10);
     private static final int FAULTS_PER_BACKUP = 5;
     private static final int CLIENTS = 4;
-    private static final int ACCOUNTS = 4;
+
     private static final Duration PAUSE = Duration.ofMillis(5);
     private static final List<String> KEYSPACES = List.of("a", "b", "c", "d");
 
-    private final TxnWorkload workload = new TxnWorkload(KEYSPACES, "", ACCOUNTS);
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final Path directory = Distribution.freshDirectory("txn-chaos-backups");
-    private volatile boolean isOver;
 
     @Test
     @Timeout(1_200)
     void theSumHoldsInEveryAuditAndInEveryBackup() {
         List<Path> backups;
+        Accounts accounts;
         try (ChaosTarget target = new ContainerTarget("TxnChaosIT-" + SEED, 3);
                 var patient = LongTimeoutClient.of(String.join(",", target.addresses()))) {
             for (int i = 0; i < KEYSPACES.size(); i++) {
                 if (i % 2 == 0) GroupKeyspaces.create(patient, KEYSPACES.get(i));
                 else GroupKeyspaces.createWithOtherEngine(patient, KEYSPACES.get(i));
             }
-            workload.accounts().open(patient.exactlyOnce());
-            backups = strike(target, patient);
+            try (var transfers = new TransferWorkload(patient, KEYSPACES)) {
+                accounts = transfers.workload.accounts();
+                backups = strike(target, transfers);
 
-            List<Finding> findings = workload.check(patient);
-            System.out.printf(
-                    "TxnChaosIT, seed %d: %d transfers, %s%n",
-                    SEED, workload.transfers(), findings);
-            assertTrue(Finding.worst(findings).holds(), findings::toString);
-            Polling.await(
-                    "no transaction is left",
-                    () -> patient.transactions().list().transactions().isEmpty());
+                List<Finding> findings = transfers.check();
+                System.out.printf(
+                        "TxnChaosIT, seed %d: %d transfers, %s%n",
+                        SEED, transfers.workload.transfers(), findings);
+                assertTrue(Finding.worst(findings).holds(), findings::toString);
+            }
         }
-        backups.forEach(this::assertSumAfterRestore);
+        backups.forEach(backup -> assertSumAfterRestore(backup, accounts));
     }
 
     /** Returns the backups, of which each has begun right before a fault. */
-    private List<Path> strike(ChaosTarget target, KvClient patient) {
+    private List<Path> strike(ChaosTarget target, TransferWorkload transfers) {
         var timeline = new Timeline();
         List<CompletableFuture<Path>> backups = new ArrayList<>();
-        try (var _ = new DurabilityWorkload(target.addresses(), timeline);
-                var client = patient.with(patient.options().withTimeout(Duration.ofSeconds(5)))) {
-            List<KvClient> stores = List.of(client, client.exactlyOnce());
-            var callers =
-                    IntStream.rangeClosed(1, CLIENTS)
-                            .mapToObj(number -> start(stores.get(number % 2), number))
-                            .toList();
-            try {
-                var nemesis = new Nemesis(target, timeline, workload::transfers);
-                nemesis.awaitRecovery();
-                for (int i = 0; i < FAULTS; i++) {
-                    Path file = directory.resolve(i + ".qs");
-                    if (i % FAULTS_PER_BACKUP == 0)
-                        backups.add(
-                                CompletableFuture.supplyAsync(
-                                        () -> save(target, file), Thread::startVirtualThread));
-                    nemesis.inflict(fault(i));
-                    if (i % FAULTS_PER_BACKUP == FAULTS_PER_BACKUP - 1) backups.getLast().join();
-                }
-            } finally {
-                isOver = true;
+        try (var _ = new DurabilityWorkload(target.addresses(), timeline)) {
+            transfers.start(CLIENTS, PAUSE, random);
+            var nemesis = new Nemesis(target, timeline, transfers.workload::transfers);
+            nemesis.awaitRecovery();
+            for (int i = 0; i < FAULTS; i++) {
+                Path file = directory.resolve(i + ".qs");
+                if (i % FAULTS_PER_BACKUP == 0)
+                    backups.add(
+                            CompletableFuture.supplyAsync(
+                                    () -> save(target, file), Thread::startVirtualThread));
+                nemesis.inflict(fault(i));
+                if (i % FAULTS_PER_BACKUP == FAULTS_PER_BACKUP - 1) backups.getLast().join();
             }
-            callers.forEach(CompletableFuture::join);
         }
         return backups.stream().map(CompletableFuture::join).toList();
     }
@@ -120,23 +103,6 @@ class TxnChaosIT {
             case 3 -> new Fault.OneWay(random.nextBoolean(), follower, duration.plusSeconds(1));
             default -> new Fault.All(FaultType.KILL, duration);
         };
-    }
-
-    private CompletableFuture<Void> start(KvClient store, int number) {
-        RandomGenerator own = random.split();
-        return CompletableFuture.runAsync(
-                () -> {
-                    while (!isOver) {
-                        try {
-                            workload.work(store, number, own);
-                        } catch (KvException recorded) {
-                            Polling.sleep(PAUSE.multipliedBy(10));
-                        }
-                        Polling.sleep(PAUSE);
-                        LoadThrottle.pauseIfThrottled();
-                    }
-                },
-                Thread::startVirtualThread);
     }
 
     /** A fault may make kvctl fail or refuse. What it does save has to be whole. */
@@ -156,14 +122,13 @@ class TxnChaosIT {
         return file;
     }
 
-    private void assertSumAfterRestore(Path backup) {
+    private static void assertSumAfterRestore(Path backup, Accounts accounts) {
         try (var cluster = LocalCluster.of("txn-chaos-" + backup.getFileName(), 1);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             KvdNode node = cluster.node("n1");
             cluster.start(node, "--restore-from", backup.toString());
             node.awaitReady();
-            assertEquals(
-                    workload.accounts().sum(), workload.accounts().audit(client), backup::toString);
+            assertEquals(accounts.sum(), accounts.audit(client), backup::toString);
             assertFalse(node.log().contains("only parts of some transactions"), node::log);
         }
     }
