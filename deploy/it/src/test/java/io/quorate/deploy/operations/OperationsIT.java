@@ -36,7 +36,8 @@ class OperationsIT {
 
     private static final long FIRST_SEED = Long.getLong("quorate.seed", 1);
     private static final int SEEDS = Integer.getInteger("operations.seeds", 1);
-    private static final int STEPS = Integer.getInteger("operations.steps", 6);
+    private static final Optional<Integer> STEPS =
+            Optional.ofNullable(Integer.getInteger("operations.steps"));
     private static final String LIST = System.getProperty("operations.list", "");
 
     /** The reasons that are true whenever a member is away, or the machine stalls. */
@@ -63,7 +64,8 @@ class OperationsIT {
         var random = new Random(new SplittableRandom(seed).nextLong());
         List<Procedure> steps =
                 LIST.isEmpty()
-                        ? Procedure.draw(random, STEPS)
+                        ? STEPS.map(count -> Procedure.draw(random, count))
+                                .orElse(Procedure.OF_EVERY_BUILD)
                         : Arrays.stream(LIST.split(",", -1)).map(Procedure::named).toList();
         var access =
                 seed % 2 == 1 ? BalancerNetwork.Access.BALANCER_ONLY : BalancerNetwork.Access.OPEN;

@@ -40,6 +40,10 @@ enum Procedure {
             Reason.SHUTTING_DOWN,
             Reason.UNREACHABLE);
 
+    /** The steps of the full tier. All steps of one seed would take a third of its time. */
+    static final List<Procedure> OF_EVERY_BUILD =
+            List.of(FULL_DISK, MOVE_REPLICAS, LOST_DISK, RESTORE_KEYSPACE);
+
     private static final List<Procedure> OF_SECURITY =
             List.of(ROTATE_CA, CHANGE_RIGHTS, UNAUTHENTICATED);
     private static final List<Procedure> OF_DISASTERS = List.of(REWIND, SWITCHOVER, PROMOTE);
