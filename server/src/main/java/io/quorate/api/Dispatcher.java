@@ -385,7 +385,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         /**
          * Refuses the call. A refusal tells the client that none of its unanswered requests took
-         * effect. But the service may already be executing some requests of a stream. In that case
+         * effect. But the service may already be executing some writes of a stream. In that case
          * this method half-closes the stream, and sends the refusal after the service's last
          * response.
          */
@@ -393,7 +393,7 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             if (isOver) return;
             if (authorizer.isBound()
                     && !type.clientSendsOneMessage()
-                    && !spec.is(MethodSpec.Trait.OF_ETCD)) {
+                    && !spec.is(MethodSpec.Trait.READ_ONLY)) {
                 if (!isHalfClosed) call.refuseAtEnd(why);
                 halfClose();
             } else {

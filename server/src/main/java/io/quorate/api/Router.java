@@ -233,8 +233,7 @@ public final class Router {
             if (redirect.isPresent()) throw redirect.get();
         }
         var passed = new Metadata();
-        if (spec.is(MethodSpec.Trait.OF_ETCD))
-            passed.merge(headers, Set.of(KeyspaceHeader.KEY, ReplicaForwarder.NEEDS_LEADER));
+        passed.merge(headers, Set.of(KeyspaceHeader.KEY, ReplicaForwarder.NEEDS_LEADER));
         return replicas.forward(call, passed, isRead, placed, ofGroup);
     }
 

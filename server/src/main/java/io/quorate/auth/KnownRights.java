@@ -29,6 +29,27 @@ public final class KnownRights {
 
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
 
+    /** A directory's keyspaces, by name and by id. */
+    private record Index(
+            Directory directory,
+            Map<String, SelectedKeyspace> byName,
+            Map<Integer, SelectedKeyspace> byId) {
+
+        static Index of(Directory directory) {
+            var index = new Index(directory, new HashMap<>(), new HashMap<>());
+            for (KeyspaceLocation its : directory.locations()) {
+                Keyspace listed = its.keyspace();
+                var keyspace =
+                        new SelectedKeyspace(
+                                listed.id(), listed.name(), its.group(), its.ring().isPresent());
+                index.byName.putIfAbsent(listed.name(), keyspace);
+                index.byId.putIfAbsent(listed.id(), keyspace);
+            }
+            return index;
+        }
+    }
+
+    private Index index = Index.of(Directory.EMPTY);
     private Lookup last = new Lookup(Accounts.NONE, Caller.ANONYMOUS, Optional.empty());
     private final Map<GroupId, KeyValueMachine> otherGroups = new HashMap<>();
     private final Supplier<Directory> directory;
@@ -136,23 +157,25 @@ public final class KnownRights {
 
     /** Finds a keyspace of any group by its name. */
     public Optional<SelectedKeyspace> select(String name) {
-        return select(its -> its.name().equals(name), table -> table.named(name));
+        return Optional.ofNullable(index().byName.get(name))
+                .or(() -> inFirstGroup(table -> table.named(name)));
     }
 
     Optional<SelectedKeyspace> select(int id) {
-        return select(its -> its.id() == id, table -> table.live(id));
+        return Optional.ofNullable(index().byId.get(id))
+                .or(() -> inFirstGroup(table -> table.live(id)));
     }
 
     /** The newest directory counts. Group 1's state may be older, and list an ended group. */
-    private Optional<SelectedKeyspace> select(
-            Predicate<Keyspace> isIt, Function<KeyspaceTable, Optional<Keyspace>> lookUp) {
-        for (KeyspaceLocation its : directory.get().locations()) {
-            Keyspace found = its.keyspace();
-            if (isIt.test(found))
-                return Optional.of(
-                        new SelectedKeyspace(
-                                found.id(), found.name(), its.group(), its.ring().isPresent()));
-        }
+    @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
+    private Index index() {
+        Directory newest = directory.get();
+        if (index.directory != newest) index = Index.of(newest);
+        return index;
+    }
+
+    private Optional<SelectedKeyspace> inFirstGroup(
+            Function<KeyspaceTable, Optional<Keyspace>> lookUp) {
         return first.flatMap(state -> lookUp.apply(state.keyspaces()))
                 .filter(this::isInFirstGroup)
                 .map(its -> new SelectedKeyspace(its.id(), its.name(), GroupId.FIRST, false));

@@ -61,11 +61,12 @@ final class GroupHost {
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
     /**
-     * The logs that were not opened at startup for lack of file descriptors. They stay closed until
-     * a restart. A group's votes are read from the journal only at startup, so a group that opened
-     * later would not know how it had voted.
+     * The logs that the journal keeps without an open replica: retired ones, and those that were
+     * not opened at startup for lack of file descriptors. They stay closed until a restart. A
+     * group's votes are read from the journal only at startup, so a group that opened later would
+     * not know how it had voted.
      */
-    private final Set<GroupId> unopened = new TreeSet<>();
+    private final Set<GroupId> closedLogs = new TreeSet<>();
 
     GroupHost(NodeContext node) {
         this.node = node;
@@ -83,7 +84,7 @@ final class GroupHost {
         boolean areDeleted = deleteEnded();
         for (Roster.Assignment replica : roster().replicas()) {
             if (reserveDescriptors(replica.location())) host(replica, log);
-            else unopened.add(replica.log());
+            else closedLogs.add(replica.log());
         }
         if (!areDeleted) scheduleRetry();
         node.metrics().watchHistory(historyAlarm::isRaised);
@@ -122,11 +123,16 @@ final class GroupHost {
     private void reconcile() {
         try {
             RosterFile next = replicas.roster();
-            if (!next.equals(replicas.stored())) next.write(dataDir());
-            replicas.setStored(next);
-            unregisterEnded();
+            try {
+                if (!next.equals(replicas.stored())) next.write(dataDir());
+                replicas.setStored(next);
+            } finally {
+                // A retired replica stops even if a full disk cannot take the roster.
+                unregisterRetired(next.of(node.config().id()));
+            }
+            purgeRetired();
             if (!closeUnregistered(RETRY_DELAY, Flush.FIRST) || !deleteEnded()) scheduleRetry();
-            purgeEnded();
+            releaseDescriptors();
             openNew();
         } catch (IOException refused) {
             LOG.error("cannot store or close a group, and tries again: {}", refused.toString());
@@ -146,16 +152,16 @@ final class GroupHost {
         var _ = thread.schedule(retry, RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void unregisterEnded() {
+    private void unregisterRetired(Roster newest) {
         for (HostedReplica ended : replicas.all()) {
             GroupId group = ended.id;
-            if (!roster().isRetired(ended.log)) continue;
+            if (!newest.isRetired(ended.log)) continue;
             replicas.remove(group);
             closing.add(ended);
             node.loop().run(ended::unregister);
             node.threads().awaitLoop();
-            node.threads().journal().removeGroup(ended.log);
-            boolean hasEnded = roster().directory().hasEnded(group);
+            closedLogs.add(ended.log);
+            boolean hasEnded = newest.directory().hasEnded(group);
             LOG.info("group={} has {}", group.value(), hasEnded ? "ended" : "moved away");
         }
     }
@@ -187,7 +193,7 @@ final class GroupHost {
         for (Roster.Assignment replica : roster().replicas()) {
             KeyspaceLocation location = replica.location();
             GroupId id = location.group();
-            if (replicas.find(id).isPresent() || unopened.contains(replica.log())) continue;
+            if (replicas.find(id).isPresent() || closedLogs.contains(replica.log())) continue;
             if (thread.isShutdown()) return;
             if (!reserveDescriptors(location)) {
                 scheduleRetry();
@@ -234,15 +240,19 @@ final class GroupHost {
     }
 
     /**
-     * Drops the journal records of deleted groups that this process never opened. Then divides the
-     * file descriptors anew among the remaining stores.
+     * Drops the journal records of retired replicas. The stored roster counts, because a restart
+     * would open its replicas, and they must not have lost their votes.
      */
-    private void purgeEnded() {
-        for (GroupId group : List.copyOf(unopened)) {
+    private void purgeRetired() {
+        for (GroupId group : List.copyOf(closedLogs)) {
             if (!roster().isRetired(group)) continue;
-            unopened.remove(group);
+            closedLogs.remove(group);
             node.threads().journal().removeGroup(group);
         }
+    }
+
+    /** Divides the file descriptors anew among the remaining stores. */
+    private void releaseDescriptors() {
         replicas.withoutDescriptors.retainAll(
                 roster().replicas().stream().map(its -> its.location().group()).toList());
         divideDescriptors(replicas.all().size() + closing.size());

@@ -1,5 +1,7 @@
 package io.quorate.boot;
 
+import io.quorate.api.group.GroupExecutor;
+
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,7 +15,8 @@ import java.util.function.Consumer;
  */
 final class ReadPool {
 
-    private static final int THREADS = 2;
+    /** One busy group leaves a thread to the others. */
+    private static final int THREADS = GroupExecutor.RUNNING_MAX + 1;
 
     private ReadPool() {}
 

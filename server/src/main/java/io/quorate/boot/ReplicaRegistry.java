@@ -147,17 +147,11 @@ final class ReplicaRegistry {
         for (KeyspaceLocation location : roster.directory().locations()) {
             String keyspace = location.keyspace().name();
             HostedReplica replica = replicas.get(location.group());
-            if (replica == null || isRetired(replica)) continue;
+
             if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
             if (replica instanceof HostedRing ring) rings.add(ring.stats());
         }
         return new NodeStats(groups, rings, keyspaces(calls), liveness, txns, standby, placement);
-    }
-
-    /** A replica that has moved away stays open while a full disk cannot take the new roster. */
-    private boolean isRetired(HostedReplica replica) {
-        return !roster.equals(stored)
-                && roster.of(replica.node.config().id()).isRetired(replica.log);
     }
 
     private List<KeyspaceSample> keyspaces(KeyspaceMetrics calls) {

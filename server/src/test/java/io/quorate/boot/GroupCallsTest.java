@@ -184,6 +184,21 @@ final class GroupCallsTest {
 
     @Test
     void anIdleStreamOfRenewalsEndsWithItsGroup() throws Exception {
+        deleteAndAwaitTheEndOfAStream();
+    }
+
+    @Test
+    void aGroupEndsAndKeepsItsFilesWhileTheRosterCannotBeStored() throws Exception {
+        put(2, to("orders"));
+        Path state = RosterFile.statePath(dataDir(), new GroupId(2));
+        Path error = Files.createDirectory(dataDir().resolve(RosterFile.FILE + ".new"));
+        deleteAndAwaitTheEndOfAStream();
+        assertTrue(Files.exists(state));
+        Files.delete(error);
+        while (Files.exists(state)) pause();
+    }
+
+    private void deleteAndAwaitTheEndOfAStream() throws Exception {
         var grant = GrantLeaseRequest.newBuilder().setTtlMs(600_000).build();
         long lease = once(() -> LeasesGrpc.newBlockingStub(in("2")).grant(grant)).getLease();
         var renewals = LeasesGrpc.newBlockingV2Stub(in("2")).keepAlive();

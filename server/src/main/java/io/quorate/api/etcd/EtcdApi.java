@@ -342,7 +342,7 @@ public final class EtcdApi {
     private <Q, A extends Message> void addUnary(
             MethodDescriptor<Q, A> method, BiConsumer<EtcdUnaryCall<Q, A>, Q> serve) {
         BiConsumer<EtcdUnaryCall<Q, A>, Q> forward =
-                (unary, request) -> unary.respondWith(unary.call.forward(method, request));
+                (unary, request) -> EtcdForwarder.forward(unary, method, request);
         add(
                 method,
                 (call, client, _) ->
@@ -358,7 +358,7 @@ public final class EtcdApi {
                 (call, client, headers) -> {
                     var stream = new ResumableStream<>(client, call.node(), call.client());
                     return isForwarded(call, method)
-                            ? call.forward(stream)
+                            ? EtcdForwarder.forward(call, stream)
                             : ending(call, handler.apply(call, headers).startCall(stream, headers));
                 });
     }

@@ -8,7 +8,6 @@ import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -25,8 +24,6 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.etcd.Etcd;
-import io.quorate.etcd.EtcdElection;
-import io.quorate.etcd.EtcdLock;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.Responses;
@@ -82,8 +79,8 @@ final class EtcdCall {
      */
     private static final long ATTEMPT_MILLIS = 2_000;
 
-    /** The timeout of a call that a replica serves. It is longer than that replica retries. */
-    private static final long FORWARDED_MILLIS = 60_000;
+    /** The timeout for one page of a keyspace's dump. */
+    private static final long DUMP_MILLIS = 60_000;
 
     /** The timeout of a call with a password. On a busy member, hashing may queue for seconds. */
     private static final long PASSWORD_MILLIS = 30_000;
@@ -207,9 +204,18 @@ final class EtcdCall {
         return response;
     }
 
-    /** Sets what {@link #end} does first. */
+    /** Adds to what {@link #end} does first. */
     void onEnd(Runnable action) {
-        onEnd = action;
+        Runnable before = onEnd;
+        onEnd =
+                () -> {
+                    before.run();
+                    action.run();
+                };
+    }
+
+    CallMeter meter() {
+        return meter;
     }
 
     boolean hasEnded() {
@@ -274,33 +280,8 @@ final class EtcdCall {
         return new InnerCall<>(method, more.apply(context), caller);
     }
 
-    /** Passes a unary call to a replica of the keyspace, which serves it as a whole. */
-    <Q, A extends Message> CompletableFuture<A> forward(MethodDescriptor<Q, A> method, Q request) {
-        return new Attempts<>(method, request, _ -> true, System.nanoTime())
-                .next()
-                .thenApply(this::withOwnMemberId);
-    }
-
-    /** Clients take the id in a header for that of the member which they have called. */
-    @SuppressWarnings("unchecked") // A message's builder builds the same type.
-    private <A extends Message> A withOwnMemberId(A response) {
-        var field = response.getDescriptorForType().findFieldByName("header");
-        var header =
-                ((Etcd.ResponseHeader) response.getField(field))
-                        .toBuilder().setMemberId(node.memberId());
-        return (A) response.toBuilder().setField(field, header.build()).build();
-    }
-
-    /** Passes a stream to a replica of the keyspace. If that moves or dies, the client resumes. */
-    <Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> stream) {
-        MethodDescriptor<Q, A> method = stream.getMethodDescriptor();
-        return node.dispatcher()
-                .<Q, A>handler(client.port(), EtcdMethods.spec(method))
-                .startCall(stream, innerHeaders(method));
-    }
-
     /** Makes a unary call, and retries after a transient failure where that is safe. */
-    <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
+    <Q, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
         return new Attempts<>(method, request, _ -> true, System.nanoTime()).next();
     }
 
@@ -359,19 +340,15 @@ final class EtcdCall {
 
         /** One attempt's timeout. Empty for reads, which are local and have their own timeout. */
         private Optional<Long> timeoutMillis() {
-            // The replica that gets a forwarded call limits its attempts itself.
-            if (EtcdMethods.isForwarded(method))
-                return request instanceof EtcdLock.LockRequest
-                                || request instanceof EtcdElection.CampaignRequest
-                        ? Optional.empty()
-                        : Optional.of(FORWARDED_MILLIS);
+            // The replica limits a forwarded call itself, and pings notice if it has died.
+            if (EtcdMethods.isForwarded(method)) return Optional.empty();
             return switch (request) {
                 case GetRequest _, RangeRequest _ -> Optional.empty();
                 case AddUserRequest _, SetPasswordRequest _, SignInRequest _ ->
                         Optional.of(PASSWORD_MILLIS);
                 case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
                 case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
-                case DumpKeysRequest _, DumpLeasesRequest _ -> Optional.of(FORWARDED_MILLIS);
+                case DumpKeysRequest _, DumpLeasesRequest _ -> Optional.of(DUMP_MILLIS);
                 default -> Optional.of(isIdempotent() ? ATTEMPT_MILLIS : RETRY_TIMEOUT_MILLIS);
             };
         }

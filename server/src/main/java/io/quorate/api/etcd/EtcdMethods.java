@@ -14,7 +14,9 @@ import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What the classes that serve etcd's API know about its methods. */
 public final class EtcdMethods {
@@ -60,6 +62,15 @@ public final class EtcdMethods {
 
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
+    /** The specs of the forwarded methods, by their full names. */
+    private static final Map<String, MethodSpec<?>> FORWARDED =
+            SERVICES.stream()
+                    .flatMap(service -> service.getMethods().stream())
+                    .filter(EtcdMethods::isForwarded)
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    MethodDescriptor::getFullMethodName, EtcdMethods::newSpec));
+
     private EtcdMethods() {}
 
     public static boolean isReadOnly(MethodDescriptor<?, ?> method) {
@@ -101,8 +112,13 @@ public final class EtcdMethods {
     }
 
     /** The dispatcher's spec for a method of Quorate's API, or for a forwarded one of etcd's. */
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method) {
-        if (!isForwarded(method)) return MethodSpecs.of(method);
+        MethodSpec<?> forwarded = FORWARDED.get(method.getFullMethodName());
+        return forwarded == null ? MethodSpecs.of(method) : (MethodSpec<Q>) forwarded;
+    }
+
+    private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
         // Clients resume a broken stream of watches or renewals, so it counts as a read.
         boolean isRead = isReadOnly(method) || !method.getType().serverSendsOneMessage();
         return isRead

@@ -6,6 +6,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 
+import io.grpc.Status;
 import io.quorate.call.EtcdError;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
@@ -34,8 +35,7 @@ final class EtcdRanges {
     /** From this size with its value, a key takes hardly more heap as objects than serialized. */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 
-    /** Completes when all reads of several pages have ended. */
-    private CompletableFuture<Void> lastTurn = completedFuture(null);
+    private final ListTurns turns = new ListTurns();
 
     CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, RangeQuery query) {
         // Catch up with the leader first: as in etcd, the response header carries the newest
@@ -77,16 +77,18 @@ final class EtcdRanges {
         var pages = new Pages(call, query);
         var response = pages.gather().thenCompose(_ -> counted(call, query, pages));
         return response.thenCompose(
-                        whole -> pages.isLarge() ? whenThereIsRoom(call, whole) : response)
+                        whole ->
+                                pages.isLarge()
+                                        ? pages.awaitRoom().thenApply(_ -> whole)
+                                        : response)
                 .whenComplete((_, _) -> pages.endTurn());
     }
 
-    private static <T> CompletableFuture<T> whenThereIsRoom(EtcdCall call, T response) {
-        ResponseBudget budget = call.node().responses();
-        if (call.hasEnded() || budget.hasCapacity()) return completedFuture(response);
-        var chance = new CompletableFuture<Void>();
-        budget.whenAvailable(() -> chance.complete(null));
-        return chance.thenCompose(_ -> whenThereIsRoom(call, response));
+    /** Static, so that the budget's queue does not keep the pages of a call that has ended. */
+    private static void completeWithRoom(
+            ResponseBudget node, ResponseBudget share, long bytes, CompletableFuture<Void> room) {
+        if (room.isDone() || node.hasCapacity() || share.hasCapacityFor(bytes)) room.complete(null);
+        else node.whenAvailable(() -> completeWithRoom(node, share, bytes, room));
     }
 
     private static CompletableFuture<Etcd.RangeResponse.Builder> counted(
@@ -121,11 +123,14 @@ final class EtcdRanges {
         /** Small keys of a large range, serialized. Objects would take 4x the heap. */
         private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
 
-        /** Completes when this read's turn ends. Empty unless the range has several pages. */
-        private Optional<CompletableFuture<Void>> turn = Optional.empty();
+        /** Empty unless the range has several pages. */
+        private Optional<ListTurns.Turn> turn = Optional.empty();
 
-        /** The turn before this one, if the first page was dropped to wait for its end. */
-        private Optional<CompletableFuture<Void>> awaited = Optional.empty();
+        /** What this read has waited for last. It fails if the call ends. */
+        private CompletableFuture<Void> awaited = completedFuture(null);
+
+        /** Whether the first page was dropped, to wait for the turn. */
+        private boolean isQueued;
 
         private long keys;
         private long bytes;
@@ -142,15 +147,32 @@ final class EtcdRanges {
 
         /** Queues this read behind the other large ones. Returns whether it may go on at once. */
         private boolean takeTurn() {
-            awaited = Optional.of(lastTurn).filter(before -> !before.isDone());
-            lastTurn = new CompletableFuture<>();
-            turn = Optional.of(lastTurn);
-            return awaited.isEmpty();
+            turn = Optional.of(turns.add(call.node().keyspace().id(), call.meter().responses()));
+            call.onEnd(() -> awaited.completeExceptionally(Status.CANCELLED.asRuntimeException()));
+            // From now on, a wait for the keyspace's share would hold up all other keyspaces.
+            awaited = turn.get().begun.thenRun(() -> call.meter().setAdmitted(true));
+            isQueued = !awaited.isDone();
+            return !isQueued;
+        }
+
+        /** Completes when the node has room for the response, or guarantees it to the keyspace. */
+        CompletableFuture<Void> awaitRoom() {
+            awaited = new CompletableFuture<>();
+            if (call.hasEnded()) awaited.complete(null);
+            completeWithRoom(call.node().responses(), call.meter().responses(), bytes, awaited);
+            return awaited;
         }
 
         /** Ends the turn in a later task, once the response counts against the memory limit. */
         void endTurn() {
-            turn.ifPresent(its -> call.node().loop().execute(() -> its.complete(null)));
+            if (turn.isEmpty()) return;
+            call.node()
+                    .loop()
+                    .execute(
+                            () -> {
+                                call.meter().setAdmitted(false);
+                                turn.orElseThrow().end();
+                            });
         }
 
         /**
@@ -185,9 +207,9 @@ final class EtcdRanges {
             return readPages()
                     .thenCompose(
                             _ ->
-                                    awaited.isEmpty()
-                                            ? completedFuture(null)
-                                            : awaited.get().thenCompose(_ -> readPages()));
+                                    isQueued
+                                            ? awaited.thenCompose(_ -> readPages())
+                                            : completedFuture(null));
         }
 
         private CompletableFuture<Void> readPages() {

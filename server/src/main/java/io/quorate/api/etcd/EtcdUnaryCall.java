@@ -6,6 +6,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.forward.LargeResponseHeader;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.transport.Responses;
 
 import java.util.Optional;
@@ -65,7 +67,10 @@ final class EtcdUnaryCall<Q, A extends Message> extends ServerCall.Listener<Q> {
 
     void respond(A response) {
         if (call.hasEnded() || client.isCancelled()) return;
-        client.sendHeaders(new Metadata());
+        client.sendHeaders(
+                call.client().port() == Port.CLIENTS
+                        ? new Metadata()
+                        : LargeResponseHeader.of(response));
         client.sendMessage(response);
         client.close(Status.OK, new Metadata());
     }

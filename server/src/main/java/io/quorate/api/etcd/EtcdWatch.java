@@ -6,6 +6,7 @@ import io.quorate.api.LocalCall;
 import io.quorate.api.watch.WatchService;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
+import io.quorate.core.engine.GroupId;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
 import io.quorate.v1.ErrorDetail;
@@ -138,6 +139,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
 
     private boolean leavesOutDeletes() {
         return leavesOut(Etcd.WatchCreateRequest.FilterType.NODELETE);
+    }
+
+    GroupId group() {
+        return node.group().id;
     }
 
     long id() {

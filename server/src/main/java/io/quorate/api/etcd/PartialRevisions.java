@@ -1,7 +1,11 @@
 package io.quorate.api.etcd;
 
+import io.quorate.core.engine.GroupId;
+
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -12,14 +16,19 @@ import java.util.function.BooleanSupplier;
  * events until all of them have arrived. Over the limit, all watches pause except the one that has
  * been buffering longest, so that it can finish its revision and free its buffer. That watch
  * continues even if its client reads nothing; its unread responses then count against the memory
- * budget for responses. Used on the event loop.
+ * budget for responses. A group that buffers little goes on too, up to twice the limit. Used on the
+ * event loop.
  */
 final class PartialRevisions {
+
+    /** A group may buffer the limit divided by this, even if others have reached the limit. */
+    private static final int GUARANTEED_DIVISOR = 16;
 
     private final Executor loop;
     private final long bytesMax;
     private final SequencedMap<EtcdWatch, Long> holders = new LinkedHashMap<>();
     private final Set<EtcdWatch> waiting = new LinkedHashSet<>();
+    private final Map<GroupId, Long> ofGroups = new HashMap<>();
     private long bytes;
 
     PartialRevisions(Executor loop, long bytesMax) {
@@ -31,13 +40,20 @@ final class PartialRevisions {
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
         if (watch.equals(first())) return true;
+        if (isGuaranteed(watch.group())) return clientIsReady.getAsBoolean();
         waiting.add(watch);
         return false;
+    }
+
+    private boolean isGuaranteed(GroupId group) {
+        return bytes <= 2 * bytesMax
+                && ofGroups.getOrDefault(group, 0L) <= bytesMax / GUARANTEED_DIVISOR;
     }
 
     void add(EtcdWatch watch, long more) {
         boolean wasBelow = bytes <= bytesMax;
         holders.merge(watch, more, Long::sum);
+        ofGroups.merge(watch.group(), more, Long::sum);
         bytes += more;
         if (wasBelow) wake();
     }
@@ -47,6 +63,7 @@ final class PartialRevisions {
         waiting.remove(watch);
         Long held = holders.remove(watch);
         if (held == null) return;
+        ofGroups.compute(watch.group(), (_, all) -> all - held == 0 ? null : all - held);
         bytes -= held;
         wake();
     }

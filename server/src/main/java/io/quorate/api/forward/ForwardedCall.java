@@ -1,5 +1,7 @@
 package io.quorate.api.forward;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -16,6 +18,7 @@ import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
+import io.quorate.call.memory.ResponseBudget;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorReason;
@@ -29,13 +32,21 @@ import java.util.function.Supplier;
 /**
  * Forwards one client's messages to the leader. Relays the leader's responses and refusals back
  * unchanged. Each side is read only as fast as the other takes messages. Runs on the event loop.
+ *
+ * <p>Responses count against this node's response budget. A large unary one waits at the leader
+ * until there is room. A stream cannot wait there, because the leader sends a flow-control window
+ * ahead. So a stream that only reads is ended when room is short, and its client resumes it.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /** The timeout for connecting to the leader. After it, the call fails without any effect. */
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
+    /** How long a stream's client may read nothing while the response budget is used up. */
+    private static final long STALL_MILLIS_MAX = 500;
+
     private final EventLoop loop;
+    private final CallMeter meter = CallMeter.ofCall();
     private final ServerCall<Q, A> client;
     private final ForwardingChannels.Target target;
     private final GrpcErrors failures;
@@ -46,6 +57,11 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean isRequestDue;
     private boolean isResponseDue;
     private boolean isCancelled;
+    private boolean hasEnded;
+    private Optional<ScheduledFuture<?>> stallTimer = Optional.empty();
+
+    /** The room that is reserved for a large response, until it is passed on. */
+    private long reservedBytes;
 
     /**
      * The request of a unary call. It is forwarded only once the client half-closes. If it were
@@ -92,10 +108,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         GroupHeader.addTo(headers, failures.group().value());
         Permit.ofCall().addTo(headers);
         leader.start(this.new ResponseListener(), headers);
-        leader.request(1);
         client.request(1);
-        if (!isUnary())
-            CallMeter.ofCall().onOverload(() -> endEarly(MemoryLimiter.TOO_MANY_REQUESTS));
+        if (!isUnary()) meter.onOverload(() -> endEarly(MemoryLimiter.TOO_MANY_REQUESTS));
     }
 
     boolean isUnary() {
@@ -168,7 +182,50 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private void requestFromLeader() {
         if (!isResponseDue || !client.isReady()) return;
         isResponseDue = false;
+        stopStallTimer();
         leader.request(1);
+    }
+
+    private void requestWhenThereIsRoom(long bytes) {
+        if (isCancelled || hasEnded) return;
+        ResponseBudget budget = meter.responses();
+        if (budget.mayBeginLarge() && budget.hasCapacityFor(bytes)) {
+            reservedBytes = bytes;
+            budget.pending(bytes);
+            meter.setAdmitted(true);
+            leader.request(1);
+        } else {
+            budget.whenAvailable(() -> requestWhenThereIsRoom(bytes));
+        }
+    }
+
+    private void relay(A response) {
+        boolean mayEnd = isRead && !isUnary();
+        if (mayEnd && !meter.responses().hasCapacityFor((MessageLite) response)) {
+            endEarly(MemoryLimiter.TOO_MANY_RESPONSES);
+            return;
+        }
+        client.sendMessage(response);
+        isResponseDue = true;
+        requestFromLeader();
+        if (mayEnd && isResponseDue) startStallTimer();
+    }
+
+    private void startStallTimer() {
+        Runnable check =
+                () -> {
+                    if (!meter.responses().hasCapacity())
+                        endEarly(MemoryLimiter.TOO_MANY_RESPONSES);
+                };
+        stallTimer =
+                Optional.of(
+                        loop.scheduleWithFixedDelay(
+                                check, STALL_MILLIS_MAX, STALL_MILLIS_MAX, TimeUnit.MILLISECONDS));
+    }
+
+    private void stopStallTimer() {
+        stallTimer.ifPresent(timer -> timer.cancel(false));
+        stallTimer = Optional.empty();
     }
 
     @Override
@@ -187,7 +244,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     private void ended(Status status, Metadata trailers) {
+        hasEnded = true;
         connectTimer.cancel(false);
+        stopStallTimer();
+        meter.responses().pending(-reservedBytes);
         if (status.isOk() && earlyEndCause.isPresent()) {
             Responses.refuse(client, failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
@@ -233,14 +293,14 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         @Override
         public void onHeaders(Metadata headers) {
             client.sendHeaders(new Metadata());
+            LargeResponseHeader.bytes(headers)
+                    .ifPresentOrElse(
+                            bytes -> requestWhenThereIsRoom(bytes), () -> leader.request(1));
         }
 
         @Override
         public void onMessage(A response) {
-            if (isCancelled) return;
-            client.sendMessage(response);
-            isResponseDue = true;
-            requestFromLeader();
+            if (!isCancelled) relay(response);
         }
 
         @Override

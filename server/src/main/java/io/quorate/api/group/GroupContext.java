@@ -6,6 +6,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
@@ -40,7 +41,14 @@ public record GroupContext(
             Executor pool,
             CallMemory memory) {
         var writes = new WriteSubmitter(mailbox, headers, failures, calls);
-        var reads = new ViewReads(names, headers, pool, memory.responses(), memory.reads());
+        GroupId group = failures.group();
+        var reads =
+                new ViewReads(
+                        names,
+                        headers,
+                        new GroupExecutor(pool),
+                        memory.responses().shareOf(group),
+                        memory.reads().newShare(group));
         return new GroupContext(mailbox, names, writes, reads, headers, failures);
     }
 

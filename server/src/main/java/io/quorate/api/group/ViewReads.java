@@ -22,7 +22,7 @@ import java.util.function.Function;
  * and takes a view (a snapshot of the store), which a thread pool then reads.
  *
  * @param pool runs the reads of views; must not be the event loop
- * @param ofNode counts the open views and sorted ranges of all groups of this node
+ * @param ofNode the group's share of this node's open views and sorted ranges
  */
 public record ViewReads(
         KeyspaceResolver names,
@@ -51,10 +51,10 @@ public record ViewReads(
 
     private KeyspaceReader opening(ReadLevel level, FailureCallback caller, ViewReader then) {
         return (state, position, keyspace) -> {
-            if (ofNode.views().incrementAndGet() <= OPEN_MAX) {
+            if (ofNode.views().acquire(OPEN_MAX)) {
                 then.read(level.header(headers, position), state.view(), keyspace);
             } else {
-                ofNode.views().decrementAndGet();
+                ofNode.views().release();
                 caller.failed(new Failure.Overloaded("views"));
             }
         };
@@ -71,7 +71,7 @@ public record ViewReads(
             int keyspace, long revision, FailureCallback caller, Consumer<KeyValueView> then) {
         KeyspaceReader reader =
                 (state, _, _) -> {
-                    ofNode.views().incrementAndGet();
+                    var _ = ofNode.views().acquire(OPEN_MAX);
                     then.accept(state.view());
                 };
         names.readIn(
@@ -79,7 +79,7 @@ public record ViewReads(
     }
 
     public int open() {
-        return ofNode.views().get();
+        return ofNode.views().held();
     }
 
     /** Whether so many views (store snapshots) are open that idle ones should be closed. */
@@ -137,6 +137,6 @@ public record ViewReads(
     /** Closes a view. Any thread may call this. */
     public void close(KeyValueView view) {
         view.close();
-        ofNode.views().decrementAndGet();
+        ofNode.views().release();
     }
 }

@@ -99,7 +99,9 @@ final class GroupServices {
                         node.access().sync(),
                         local.txns());
         var locks = new LocksService(context, group.watches(), System::nanoTime);
-        var watches = new WatchService(context, group.watches(), node.memory().responses(), events);
+        var watches =
+                new WatchService(
+                        context, group.watches(), context.reads().responseBudget(), events);
         var history = new HistoryService(context.writes(), local.firstState()::clusterVersion);
         var surveyor = new ClusterSurveyor(node, channels, failures);
         var checks = new MembershipSafetyChecks(context, group, local, surveyor);

@@ -237,7 +237,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private boolean hasCapacity() {
         if (call.isReady()) sentBytes = 0;
         if (sentBytes + resultBytes >= RESULT_BYTES_MAX) return false;
-        if (pipelines.memory.responses().hasCapacity()) return true;
+        if (pipelines.responses.hasCapacity()) return true;
         waitForCapacity();
         return false;
     }
@@ -246,7 +246,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private void waitForCapacity() {
         if (isWaitingForCapacity) return;
         isWaitingForCapacity = true;
-        pipelines.memory.responses().whenAvailable(this::capacityFreed);
+        pipelines.responses.whenAvailable(this::capacityFreed);
     }
 
     private void capacityFreed() {
@@ -261,7 +261,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private void addResultBytes(long change) {
         resultBytes += change;
-        pipelines.memory.responses().pending(change);
+        pipelines.responses.pending(change);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.api.group.GroupContext;
 import io.quorate.call.memory.CallMemory;
+import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.BudgetShare;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineRequest;
@@ -26,6 +27,7 @@ public final class Pipelines {
     final GroupContext group;
     final Executor loop;
     final CallMemory memory;
+    final ResponseBudget responses;
     final KvRequests requests;
     private final BudgetShare share;
     private final Set<PipelineStream> streams = new LinkedHashSet<>();
@@ -34,6 +36,7 @@ public final class Pipelines {
         this.group = group;
         this.loop = loop;
         this.memory = memory;
+        this.responses = memory.responses().shareOf(group.failures().group());
         this.requests = new KvRequests(group.names(), group.headers());
         this.share = memory.streams().newShare();
     }

@@ -9,6 +9,7 @@ import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
+import io.quorate.call.memory.CallMeter;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keys;
@@ -53,6 +54,7 @@ final class RangePager {
     private final RangeContent content;
     private final Selection selection;
     private final Bytes end;
+    private final CallMeter meter = CallMeter.ofCall();
 
     /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
     private final AtomicInteger scheduled = new AtomicInteger();
@@ -100,7 +102,7 @@ final class RangePager {
     /** Sends the next pages from this snapshot of the store, starting where the last page ended. */
     private void use(ResponseHeader header, KeyValueView view, int keyspace) {
         var from = new Source(header, view, keyspace);
-        if (isSorted() && reads.ofNode().sorts().incrementAndGet() > SORTS_MAX) {
+        if (isSorted() && !reads.ofNode().sorts().acquire(SORTS_MAX)) {
             from.close();
             caller.failed(new Failure.Overloaded("sorted ranges"));
         } else {
@@ -211,7 +213,7 @@ final class RangePager {
 
     /** Whether there is memory for another response. If not, sending resumes once there is. */
     private boolean hasCapacity() {
-        if (reads.responseBudget().hasCapacity()) return true;
+        if (meter.isAdmitted() || reads.responseBudget().hasCapacity()) return true;
         reads.responseBudget().whenAvailable(this::schedule);
         return false;
     }
@@ -277,7 +279,7 @@ final class RangePager {
         void close() {
             if (isClosed) return;
             isClosed = true;
-            if (isSorted()) reads.ofNode().sorts().decrementAndGet();
+            if (isSorted()) reads.ofNode().sorts().release();
             reads.close(view);
         }
 

@@ -72,7 +72,7 @@ public record CallMemory(
 
     public Stats stats() {
         long requestBytes = requests.held() + unauthenticatedRequests.held();
-        return new Stats(calls.get(), requestBytes, responses.held(), reads.views().get());
+        return new Stats(calls.get(), requestBytes, responses.held(), reads.views().held());
     }
 
     /** Whether a new call exceeds the limit on all calls, or that on unauthenticated ones. */

@@ -47,6 +47,12 @@ public final class CallMeter extends ServerStreamTracer {
     private Consumer<Status> onClosed = _ -> {};
     private boolean isOfTenant;
     private long unreadBytes;
+    private volatile ResponseBudget responses;
+
+    /** The bytes of responses that {@link #responses} is charged for. Guarded by this. */
+    private long bufferedBytes;
+
+    private volatile boolean isAdmitted;
     private int parsedBytes;
     private boolean isUnauthenticated;
     private boolean isOverloaded;
@@ -56,6 +62,7 @@ public final class CallMeter extends ServerStreamTracer {
     private CallMeter(CallMemory memory, Executor loop) {
         this.memory = memory;
         this.loop = loop;
+        this.responses = memory.responses();
     }
 
     public static Factory factory(CallMemory memory, Executor loop) {
@@ -134,12 +141,49 @@ public final class CallMeter extends ServerStreamTracer {
                 : share.orElse(memory.requests());
     }
 
-    /** Charges this call's requests to its group's share from now on. Call on the event loop. */
+    /** Charges this call to its group's shares from now on. Call on the event loop. */
     public void chargeTo(GroupId group) {
         if (group.isFirst() || share.isPresent() || isClosed) return;
         budget().release(held.get());
         share = Optional.of(memory.groups().requests(group));
         var _ = budget().acquire(held.get());
+        drained();
+        responses = memory.responses().shareOf(group);
+    }
+
+    /** The budget to which this call's responses are charged. */
+    public ResponseBudget responses() {
+        return responses;
+    }
+
+    /**
+     * Sets whether the call's one large response is admitted. Whoever admits it waits for room in
+     * the budget, so nothing else has to delay or refuse it.
+     */
+    public void setAdmitted(boolean is) {
+        isAdmitted = is;
+    }
+
+    /** Any thread may call this. */
+    public boolean isAdmitted() {
+        return isAdmitted;
+    }
+
+    /**
+     * Charges the group for a response that its connection has not sent yet. The first one also
+     * counts for {@code earlierBytes}, which were buffered before anybody could tell.
+     */
+    synchronized void buffered(long bytes, long earlierBytes) {
+        if (isClosed) return;
+        long more = bufferedBytes == 0 ? bytes + earlierBytes : bytes;
+        bufferedBytes += more;
+        responses.unread(more);
+    }
+
+    /** Releases the charge for buffered responses, once the connection has sent them. */
+    synchronized void drained() {
+        responses.unread(-bufferedBytes);
+        bufferedBytes = 0;
     }
 
     /** Reports this call for a tenant when it ends, once even if it makes inner calls. */
@@ -273,6 +317,7 @@ public final class CallMeter extends ServerStreamTracer {
         release();
         setUnauthenticated(false);
         isClosed = true;
+        drained();
         memory.calls().decrementAndGet();
         onClosed.accept(status);
         if (unreadBytes > 0) userResponseBytes.accept(-unreadBytes);

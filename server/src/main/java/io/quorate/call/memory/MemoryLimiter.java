@@ -37,6 +37,9 @@ public record MemoryLimiter(
     private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
     public static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
 
+    /** How much gRPC buffers for a stream before it says that the stream is not ready. */
+    private static final int READY_BYTES_MAX = 32 << 10;
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -71,9 +74,23 @@ public record MemoryLimiter(
             meter.onMalformed(this::abort);
         }
 
+        /** Tells the meter when the client has read all responses so far. */
+        private class DrainListener extends SimpleForwardingServerCallListener<Q> {
+
+            DrainListener(Listener<Q> service) {
+                super(service);
+            }
+
+            @Override
+            public void onReady() {
+                if (!isClosed && isReady()) meter.drained();
+                super.onReady();
+            }
+        }
+
         /** The listener of a call with one request. It ignores all that a refused call sends. */
         Listener<Q> unaryListener(Listener<Q> service) {
-            return new SimpleForwardingServerCallListener<>(service) {
+            return new DrainListener(service) {
                 @Override
                 public void onMessage(Q request) {
                     if (!meter.hasDropped()) super.onMessage(request);
@@ -90,7 +107,7 @@ public record MemoryLimiter(
 
         /** The listener of a stream, which drops requests once the call is refused. */
         Listener<Q> streamListener(Listener<Q> service) {
-            return new SimpleForwardingServerCallListener<>(service) {
+            return new DrainListener(service) {
                 @Override
                 public void onMessage(Q request) {
                     // The stream's service accounts for the request's memory from now on.
@@ -138,16 +155,26 @@ public record MemoryLimiter(
         public void sendMessage(A response) {
             if (isRefused) return;
             if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
-                super.sendMessage(response);
+                sendToStream(response);
             } else if (response instanceof Message message
-                    && !memory.responses().hasCapacityFor(message)) {
+                    && !meter.isAdmitted()
+                    && !meter.responses().hasCapacityFor(message)) {
                 end(
                         isReadOnly.test(getMethodDescriptor())
                                 ? failures.of(TOO_MANY_RESPONSES)
                                 : responseDropped(message));
             } else {
                 unaryResponse = Optional.of(response);
+                meter.buffered(sizeOf(response), 0);
             }
+        }
+
+        private void sendToStream(A response) {
+            super.sendMessage(response);
+            if (isReady()) return;
+            meter.buffered(sizeOf(response), READY_BYTES_MAX);
+            // If this is not the event loop, that may have sent the response meanwhile.
+            if (isReady()) meter.drained();
         }
 
         /**
@@ -183,5 +210,9 @@ public record MemoryLimiter(
                 Code.RESOURCE_EXHAUSTED,
                 "the write is done; there is no memory for its answer",
                 ApiError.ANSWER_NOT_KEPT.detail().setReceipt(receipt));
+    }
+
+    private static int sizeOf(Object response) {
+        return response instanceof Message message ? message.getSerializedSize() : 0;
     }
 }

@@ -1,11 +1,16 @@
 package io.quorate.call.memory;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import io.quorate.core.engine.GroupId;
 
 /** Counts this node's open store snapshots and open sorted range reads. Thread-safe. */
-public record OpenReads(AtomicInteger views, AtomicInteger sorts) {
+public record OpenReads(SharedLimit views, SharedLimit sorts) {
 
     public OpenReads() {
-        this(new AtomicInteger(), new AtomicInteger());
+        this(new SharedLimit(), new SharedLimit());
+    }
+
+    /** The counts for a new replica of a group. Group 1 may use the whole limits. */
+    public OpenReads newShare(GroupId group) {
+        return group.isFirst() ? this : new OpenReads(views.newShare(), sorts.newShare());
     }
 }

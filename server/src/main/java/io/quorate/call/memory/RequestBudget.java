@@ -46,13 +46,18 @@ public final class RequestBudget {
 
     /** Charges bytes until they are released. Over budget, still charges them but returns false. */
     public boolean acquire(long bytes) {
-        long all = held.addAndGet(bytes);
-        return isGuaranteed(bytes, all) || all <= bytesMax;
+        long all = charge(bytes);
+        return all <= bytesMax || isGuaranteed(all);
     }
 
-    /** Charges the share, and returns whether it is within its guarantee and the margin. */
-    private boolean isGuaranteed(long bytes, long all) {
-        return guaranteed > 0 && own.addAndGet(bytes) <= guaranteed && isWithinMargin(all);
+    /** Returns the node's new total. */
+    private long charge(long bytes) {
+        if (guaranteed > 0) own.addAndGet(bytes);
+        return held.addAndGet(bytes);
+    }
+
+    private boolean isGuaranteed(long all) {
+        return guaranteed > 0 && own.get() <= guaranteed && isWithinMargin(all);
     }
 
     private boolean isWithinMargin(long all) {
@@ -64,16 +69,14 @@ public final class RequestBudget {
      * This margin lets the largest valid batch fit when nothing else is charged.
      */
     boolean tryAcquireWhole(long bytes) {
-        long all = held.addAndGet(bytes);
-        if (isGuaranteed(bytes, all) || (all - bytes <= bytesMax && isWithinMargin(all)))
-            return true;
+        long all = charge(bytes);
+        if (isGuaranteed(all) || (all - bytes <= bytesMax && isWithinMargin(all))) return true;
         release(bytes);
         return false;
     }
 
     public void release(long bytes) {
-        held.addAndGet(-bytes);
-        if (guaranteed > 0) own.addAndGet(-bytes);
+        charge(-bytes);
     }
 
     public long bytesMax() {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resets streams whose clients do not read their responses, but only while the response budget is
- * used up. Otherwise clients may take their time. Runs on the event loop.
+ * Resets streams whose clients do not read their responses, but only while the response budget or a
+ * group's share of it is used up. Otherwise clients may take their time. Runs on the event loop.
  */
 public final class SlowClientEvictor {
 
@@ -38,7 +38,7 @@ public final class SlowClientEvictor {
 
     /** Checks for clients that do not read. Called periodically. */
     public void check(long nowNanos) {
-        if (budget.hasCapacity()) {
+        if (!budget.isShort()) {
             waiting = new HashMap<>();
             return;
         }

@@ -2,12 +2,15 @@ package io.quorate.api.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -17,6 +20,8 @@ import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.RightsSync;
 import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMemory;
+import io.quorate.call.memory.CallMeter;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
@@ -24,9 +29,11 @@ import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
 import io.quorate.replica.api.Failure;
+import io.quorate.transport.FakeCall;
 import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
+import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
@@ -43,13 +50,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** A write is done, and the follower that was asked has not applied it yet. */
+/** Calls of etcd's API at a follower, which has not applied the last write yet. */
 final class EtcdCallTest {
 
     private static final ResponseHeader WRITE = ResponseHeader.newBuilder().setRevision(5).build();
     private static final Fence PLACE =
             Fence.newBuilder().setKey(ByteString.copyFromUtf8("name/1")).build();
+    private static final ByteString LIST = ByteString.copyFromUtf8("list");
     private static final EtcdLock.LockRequest LOCK =
             EtcdLock.LockRequest.newBuilder().setLease(1).build();
     private static final EtcdCaller ANONYMOUS =
@@ -67,9 +76,19 @@ final class EtcdCallTest {
     private final List<Fence> unlocked = new ArrayList<>();
     private boolean isFenced;
     private int counts;
-    private final EtcdCall call = new EtcdCall(node(), ANONYMOUS, Context.ROOT);
+    private final CallMemory memory = CallMemory.of(1 << 20, 1 << 20);
+    private final EtcdCall call = newCall();
 
-    private EtcdNode node() {
+    /** The lists that have got their first page, and not their last. */
+    private final List<ServerCallStreamObserver<RangeResponse>> lists = new ArrayList<>();
+
+    private EtcdCall newCall() {
+        var meter =
+                CallMeter.factory(memory, Runnable::run).newServerStreamTracer("m", new Metadata());
+        return new EtcdCall(node(GroupId.FIRST), ANONYMOUS, meter.filterContext(Context.ROOT));
+    }
+
+    private EtcdNode node(GroupId group) {
         var engine =
                 EngineValues.status(
                         EngineStatus.Role.FOLLOWER,
@@ -81,12 +100,7 @@ final class EtcdCallTest {
                         Members.NONE);
         var replica =
                 new EtcdGroup.Replica(
-                        GroupId.FIRST,
-                        follower.state,
-                        engine,
-                        follower.turns,
-                        follower.reads,
-                        () -> true);
+                        group, follower.state, engine, follower.turns, follower.reads, () -> true);
         var membership = new EtcdApi.Membership(_ -> List.of(), () -> isFenced, () -> false);
         var sync =
                 new RightsSync(
@@ -130,7 +144,9 @@ final class EtcdCallTest {
     }
 
     private void range(RangeRequest request, StreamObserver<RangeResponse> to) {
-        if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT && counts++ == 0)
+        if (request.getStart().equals(LIST))
+            beginList((ServerCallStreamObserver<RangeResponse>) to);
+        else if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT && counts++ == 0)
             to.onError(follower.failures.of(new Failure.Compacted(5, 6)));
         else
             Responses.send(
@@ -154,6 +170,83 @@ final class EtcdCallTest {
         var past = new EtcdRanges().range(call, RangeQuery.of(range.setRevision(5).build()));
         loop.runPendingTasks();
         assertEquals(ErrorReason.COMPACTED, GrpcErrors.detailOf(past.exceptionNow()).getReason());
+    }
+
+    private void beginList(ServerCallStreamObserver<RangeResponse> to) {
+        lists.add(to);
+        to.setOnCancelHandler(() -> lists.remove(to));
+        to.onNext(page().build());
+    }
+
+    private static RangeResponse.Builder page() {
+        return RangeResponse.newBuilder()
+                .setHeader(WRITE)
+                .addKvs(KeyValue.newBuilder().setKey(LIST));
+    }
+
+    private void finishList() {
+        assertEquals(1, lists.size(), "the lists that collect pages");
+        Responses.send(lists.removeFirst(), page().setLast(true).build());
+        loop.runPendingTasks();
+    }
+
+    private CompletableFuture<Etcd.RangeResponse> list(EtcdRanges ranges, EtcdCall of) {
+        var all = Etcd.RangeRequest.newBuilder().setKey(LIST).setRangeEnd(EtcdKeys.ZERO);
+        var response = ranges.range(of, RangeQuery.of(all.build()));
+        loop.runPendingTasks();
+        return response;
+    }
+
+    /** Together they would not fit the heap. */
+    @Test
+    void listsCollectTheirPagesOneAtATime() {
+        var ranges = new EtcdRanges();
+        var responses = Stream.generate(() -> list(ranges, newCall())).limit(10).toList();
+        for (var response : responses) {
+            finishList();
+            assertEquals(2, response.resultNow().getCount());
+        }
+    }
+
+    @Test
+    void aCancelledListLeavesTheQueueAtOnce() {
+        var ranges = new EtcdRanges();
+        var _ = list(ranges, newCall());
+        var cancelled = list(ranges, call);
+        var last = list(ranges, newCall());
+        call.end();
+        loop.runPendingTasks();
+        assertEquals(
+                Status.Code.CANCELLED, Status.fromThrowable(cancelled.exceptionNow()).getCode());
+
+        finishList();
+        finishList();
+        assertEquals(2, last.resultNow().getCount());
+    }
+
+    private EtcdWatch watch(int group, PartialRevisions partial) {
+        var its = new EtcdCall(node(new GroupId(group)), ANONYMOUS, Context.ROOT);
+        var stream = new EtcdWatchStream(its, new FakeCall<>(), new Metadata(), partial);
+        return new EtcdWatch(stream, its, 1, Etcd.WatchCreateRequest.getDefaultInstance());
+    }
+
+    @Test
+    void aGroupThatBuffersLargeRevisionsPausesOnlyItsOwnWatchesUpToTwiceTheLimit() {
+        var partial = new PartialRevisions(_ -> {}, 1_600);
+        EtcdWatch oldest = watch(2, partial);
+        EtcdWatch loud = watch(2, partial);
+        EtcdWatch quiet = watch(3, partial);
+        partial.add(oldest, 1_601);
+        assertEquals(
+                List.of(true, false, true),
+                Stream.of(oldest, loud, quiet).map(EtcdWatch::isReady).toList());
+
+        partial.add(quiet, 101);
+        assertFalse(quiet.isReady());
+        partial.release(quiet);
+        assertTrue(quiet.isReady());
+        partial.add(oldest, 1_600);
+        assertFalse(quiet.isReady());
     }
 
     private void turn(Optional<Failure> failure) {

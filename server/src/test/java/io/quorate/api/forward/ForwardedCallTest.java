@@ -2,10 +2,16 @@ package io.quorate.api.forward;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -16,32 +22,48 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.api.LocalCall;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMemory;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
+import io.quorate.core.engine.GroupId;
 import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.TestEventLoop;
 import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
+import io.quorate.v1.RangeResponse;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** How a forwarded call ends: gRPC must free its buffers, and its client must learn the truth. */
 final class ForwardedCallTest {
 
+    private static final int BUDGET_BYTES = 40 << 20;
+    private static final GroupId GROUP = new GroupId(2);
+
+    private final CallMemory memory = CallMemory.of(BUDGET_BYTES, BUDGET_BYTES);
+    private final ResponseBudget share = memory.responses().shareOf(GROUP);
     private final TestEventLoop loop = new TestEventLoop();
-    private final List<String> toLeader = new ArrayList<>();
+    private final List<String> toLeader = new CopyOnWriteArrayList<>();
     private ClientCall.Listener<?> fromLeader;
+    private boolean isConnected;
     private final ManagedChannel channel =
             NettyChannelBuilder.forAddress("127.0.0.1", 1)
                     .usePlaintext()
@@ -101,8 +123,80 @@ final class ForwardedCallTest {
                 });
     }
 
-    private ForwardedCall<PutRequest, PutResponse> forward(
-            ServerCall<PutRequest, PutResponse> client) {
+    /** Runs a step on the loop, in a call of a group that this member forwards. */
+    private void inGroup(Runnable step) {
+        var tracer =
+                CallMeter.factory(memory, loop.loop).newServerStreamTracer("m", new Metadata());
+        Context call = tracer.filterContext(Context.ROOT);
+        CallMeter.of(call).chargeTo(GROUP);
+        isConnected = true;
+        loop.run(call.wrap(step));
+    }
+
+    @Test
+    void aLargeResponseStaysAtTheLeaderUntilTheOneBeforeIsPassedOn() {
+        var large = BytesValue.of(ByteString.copyFrom(new byte[BUDGET_BYTES / 4]));
+        Runnable announce =
+                () -> {
+                    forward(new RecordingServerCall());
+                    fromLeader.onHeaders(LargeResponseHeader.of(large));
+                };
+        inGroup(announce);
+        ClientCall.Listener<?> first = fromLeader;
+        inGroup(announce);
+        loop.run(memory.responses()::tick);
+        assertEquals(List.of("request 1"), toLeader);
+
+        loop.run(() -> first.onClose(Status.OK, new Metadata()));
+        loop.run(memory.responses()::tick);
+        assertEquals(List.of("request 1", "request 1"), toLeader);
+    }
+
+    @Test
+    void aStreamEndsIfThereIsNoRoomForItsResponse() {
+        share.pending(BUDGET_BYTES);
+        inGroup(this::relayPageToAClientThatDoesNotRead);
+        assertEquals(List.of("cancel", "request " + Integer.MAX_VALUE), toLeader);
+    }
+
+    /** The leader would otherwise fill the stream's window at this member. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void anUnreadStreamEndsOnceRoomIsShort() {
+        inGroup(this::relayPageToAClientThatDoesNotRead);
+        assertEquals(List.of(), toLeader);
+        share.pending(BUDGET_BYTES);
+        while (!toLeader.contains("cancel")) loop.run(() -> {});
+    }
+
+    @SuppressWarnings("unchecked") // It is the listener of this call.
+    private void relayPageToAClientThatDoesNotRead() {
+        var client =
+                new LocalCall<>(
+                        loop.loop,
+                        Context.ROOT,
+                        Attributes.EMPTY,
+                        KvGrpc.getRangeMethod(),
+                        List.of(),
+                        new LocalCall.Caller<RangeResponse>() {
+                            @Override
+                            public void received(RangeResponse page) {}
+
+                            @Override
+                            public void ended(Optional<StatusRuntimeException> failure) {}
+
+                            @Override
+                            public boolean isReady() {
+                                return false;
+                            }
+                        });
+        forward(client).markAsRead();
+        var kv = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[10_000]));
+        ((ClientCall.Listener<RangeResponse>) fromLeader)
+                .onMessage(RangeResponse.newBuilder().addKvs(kv).build());
+    }
+
+    private <Q, A> ForwardedCall<Q, A> forward(ServerCall<Q, A> client) {
         var channels =
                 new ForwardingChannels(loop.loop, 1, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
         var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
@@ -117,6 +211,12 @@ final class ForwardedCallTest {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(
                 MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            var stream = ClientStreamTracer.StreamInfo.newBuilder().build();
+            if (isConnected)
+                options.getStreamTracerFactories()
+                        .getFirst()
+                        .newClientStreamTracer(stream, new Metadata())
+                        .streamCreated(Attributes.EMPTY, new Metadata());
             return new ClientCall<>() {
                 @Override
                 public void start(Listener<A> responses, Metadata headers) {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -21,6 +23,10 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.MethodSpecs;
 import io.quorate.api.etcd.EtcdMethods;
 import io.quorate.call.GrpcErrors;
+import io.quorate.core.engine.GroupId;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.Mvcc;
 import io.quorate.peer.TestPeers;
 import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.Responses;
@@ -30,6 +36,7 @@ import io.quorate.v1.Fence;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
@@ -40,6 +47,8 @@ import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.MultiTxnResponse;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutResponse;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.UpdateResponse;
@@ -47,7 +56,10 @@ import io.quorate.v1.UpdateResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -61,6 +73,11 @@ import java.util.concurrent.TimeUnit;
 final class MemoryLimiterTest {
 
     private static final int BYTES_MAX = 50_000;
+    private static final GroupId LOUD = new GroupId(2);
+
+    /** A quarter of the response budget. */
+    private static final ByteString LARGE = ByteString.copyFrom(new byte[16 << 20]);
+
     private static final Metadata NONE = new Metadata();
 
     private final CallMemory memory = CallMemory.of(BYTES_MAX, 64 << 20);
@@ -81,6 +98,7 @@ final class MemoryLimiterTest {
                                         new GrpcErrors(TestPeers.directory()),
                                         MemoryLimiterTest::isReadOnly))
                         .addService(new Keeper())
+                        .addService(new Lister())
                         .addService(new LargeResponses())
                         .addService(RequestMarshaller.useIn(new Locker().bindService()))
                         .build()
@@ -88,6 +106,7 @@ final class MemoryLimiterTest {
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
                         .usePlaintext()
+                        .maxInboundMessageSize(Integer.MAX_VALUE)
                         .build();
     }
 
@@ -228,6 +247,16 @@ final class MemoryLimiterTest {
                                 ByteString.copyFrom(new byte[2 * ResponseBudget.SMALL_BYTES_MAX]))
                         .build();
 
+        /** The stream stays open. */
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
+            CallMeter.ofCall().chargeTo(LOUD);
+            responses.onNext(
+                    RangeResponse.newBuilder()
+                            .addKvs(KeyValue.newBuilder().setValue(LARGE))
+                            .build());
+        }
+
         @Override
         public void get(GetRequest request, StreamObserver<GetResponse> responses) {
             Responses.send(responses, GetResponse.newBuilder().setHeader(HEADER).build());
@@ -257,6 +286,48 @@ final class MemoryLimiterTest {
         assertEquals(
                 OperationOutcome.DONE,
                 outcome(() -> kv.multiTxn(MultiTxnRequest.getDefaultInstance())));
+    }
+
+    /** Sends a large response in the loud group. */
+    private static final class Lister extends KVGrpc.KVImplBase {
+        @Override
+        public void range(Etcd.RangeRequest request, StreamObserver<Etcd.RangeResponse> to) {
+            CallMeter.ofCall().chargeTo(LOUD);
+            var kv = Mvcc.KeyValue.newBuilder().setValue(LARGE);
+            Responses.send(to, Etcd.RangeResponse.newBuilder().addKvs(kv).build());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aResponseCountsAgainstItsGroupUntilItIsRead(boolean isStream) throws InterruptedException {
+        ResponseBudget share = memory.responses().shareOf(LOUD);
+        ClientCall<?, ?> call =
+                isStream
+                        ? unread(KvGrpc.getRangeMethod(), RangeRequest.getDefaultInstance())
+                        : unread(KVGrpc.getRangeMethod(), Etcd.RangeRequest.getDefaultInstance());
+        while (share.mayBeginLarge()) Thread.onSpinWait();
+        assertTrue(memory.responses().shareOf(new GroupId(3)).mayBeginLarge());
+
+        call.request(1);
+        assertEquals("read", next());
+        while (!share.mayBeginLarge()) Thread.onSpinWait();
+    }
+
+    private <Q, A> ClientCall<Q, A> unread(MethodDescriptor<Q, A> method, Q request) {
+        var call = channel.newCall(method, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(A response) {
+                        responses.add("read");
+                    }
+                },
+                new Metadata());
+        call.sendMessage(request);
+        call.halfClose();
+        return call;
     }
 
     private static OperationOutcome outcome(Executable call) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.engine.GroupId;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -84,5 +86,56 @@ class ResponseBudgetTest {
         inBuffers = 2 * MIB;
         room.tick();
         assertEquals(List.of(0, 1), told);
+    }
+
+    private ResponseBudget share(int group) {
+        return room.shareOf(new GroupId(group));
+    }
+
+    private void sendUnread(ResponseBudget share, long bytes) {
+        share.sent(bytes);
+        share.unread(bytes);
+        inBuffers += bytes;
+    }
+
+    @Test
+    void aGroupLeavesAQuarterToTheOthers() {
+        sendUnread(share(2), MIB - 1);
+        assertTrue(share(2).mayBeginLarge());
+        sendUnread(share(2), 2 * MIB);
+        assertFalse(share(2).mayBeginLarge());
+        assertTrue(share(2).hasCapacity());
+        assertFalse(room.isShort());
+
+        sendUnread(share(2), 1);
+        assertFalse(share(2).hasCapacity());
+        assertTrue(room.isShort());
+        assertTrue(room.hasCapacity());
+        assertTrue(share(3).mayBeginLarge());
+    }
+
+    @Test
+    void aGroupKeepsALittleRoomUntilTheMemoryIsOverrun() {
+        sendUnread(room, 4 * MIB);
+        assertFalse(share(2).hasCapacityFor(MIB / 4 + 1));
+        for (int group = 2; group < 10; group++) {
+            assertTrue(share(group).hasCapacityFor(MIB / 4));
+            sendUnread(share(group), MIB / 4);
+            assertFalse(share(group).hasCapacity());
+        }
+        assertFalse(share(10).hasCapacity());
+    }
+
+    @Test
+    void aGroupsTasksDoNotWaitBehindThoseOfAFullGroup() {
+        List<String> ran = new ArrayList<>();
+        sendUnread(share(2), 4 * MIB);
+        share(2).whenAvailable(() -> ran.add("loud"));
+        share(3).whenAvailable(() -> ran.add("quiet"));
+        room.tick();
+        assertEquals(List.of("quiet"), ran);
+        sendUnread(share(2), -4 * MIB);
+        room.tick();
+        assertEquals(List.of("quiet", "loud"), ran);
     }
 }

@@ -1,0 +1,42 @@
+package io.quorate.api.etcd;
+
+import com.google.protobuf.Message;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.quorate.etcd.Etcd;
+
+/**
+ * Passes a call to a replica of its keyspace, which serves it as a whole. Runs on the event loop.
+ */
+final class EtcdForwarder {
+
+    private EtcdForwarder() {}
+
+    static <Q, A extends Message> void forward(
+            EtcdUnaryCall<Q, A> unary, MethodDescriptor<Q, A> method, Q request) {
+        long memberId = unary.call.node().memberId();
+        unary.respondWith(
+                unary.call
+                        .ask(method, request)
+                        .thenApply(response -> withMemberId(response, memberId)));
+    }
+
+    /** Clients take the id in a header for that of the member which they have called. */
+    @SuppressWarnings("unchecked") // A message's builder builds the same type.
+    private static <A extends Message> A withMemberId(A response, long memberId) {
+        var field = response.getDescriptorForType().findFieldByName("header");
+        var header =
+                ((Etcd.ResponseHeader) response.getField(field)).toBuilder().setMemberId(memberId);
+        return (A) response.toBuilder().setField(field, header.build()).build();
+    }
+
+    /** Forwards a stream. If the replica moves or dies, the client resumes it. */
+    static <Q, A> ServerCall.Listener<Q> forward(EtcdCall call, ServerCall<Q, A> stream) {
+        MethodDescriptor<Q, A> method = stream.getMethodDescriptor();
+        return call.node()
+                .dispatcher()
+                .<Q, A>handler(call.client().port(), EtcdMethods.spec(method))
+                .startCall(stream, call.innerHeaders(method));
+    }
+}

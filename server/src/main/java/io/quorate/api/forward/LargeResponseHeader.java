@@ -1,0 +1,34 @@
+package io.quorate.api.forward;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Metadata;
+
+import java.util.Optional;
+
+/**
+ * Tells a forwarding member the size of a large unary response. That member then leaves the
+ * response at the replica until it has room for it.
+ */
+public final class LargeResponseHeader {
+
+    /** gRPC's largest flow-control window. A response within it may arrive unasked. */
+    private static final int UNANNOUNCED_BYTES_MAX = 8 << 20;
+
+    private static final Metadata.Key<String> KEY =
+            Metadata.Key.of("quorate-response-bytes", Metadata.ASCII_STRING_MARSHALLER);
+
+    private LargeResponseHeader() {}
+
+    /** The headers to send before a response. They are empty unless it is large. */
+    public static Metadata of(MessageLite response) {
+        var headers = new Metadata();
+        int bytes = response.getSerializedSize();
+        if (bytes > UNANNOUNCED_BYTES_MAX) headers.put(KEY, Integer.toString(bytes));
+        return headers;
+    }
+
+    static Optional<Integer> bytes(Metadata headers) {
+        return Optional.ofNullable(headers.get(KEY)).map(Integer::valueOf);
+    }
+}
