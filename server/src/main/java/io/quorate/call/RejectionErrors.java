@@ -92,6 +92,10 @@ public final class RejectionErrors {
     }
 
     private static String describeLimits(KeyspaceLimits limits) {
+        if (!limits.hasQuota())
+            return "keeps no more than "
+                    + counted(limits.historyBytesMax(), "byte")
+                    + " of history, until a compaction makes room";
         String keys = counted(limits.keysMax(), "key");
         String bytes = counted(limits.bytesMax(), "byte");
         if (limits.bytesMax() == 0) return "takes no more than " + keys;

@@ -50,7 +50,8 @@ public final class WireKeys {
                         io.quorate.v1.KeyspaceLimits.newBuilder()
                                 .setKeysMax(limits.keysMax())
                                 .setBytesMax(limits.bytesMax())
-                                .setValueBytesMax(limits.valueBytesMax()))
+                                .setValueBytesMax(limits.valueBytesMax())
+                                .setHistoryBytesMax(limits.historyBytesMax()))
                 .setKeys(keyspace.usage().keys())
                 .setBytes(keyspace.usage().bytes());
     }

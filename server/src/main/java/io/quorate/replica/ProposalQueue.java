@@ -267,7 +267,8 @@ final class ProposalQueue implements Timed {
                                 && CommandCodec.isAcrossGroups(command))
                         || (version < ClusterVersion.WITH_REVISION_SKIPS
                                 && CommandCodec.skipsRevisions(command))
-                        || (version < ClusterVersion.WITH_TENANTS && CommandCodec.loads(command));
+                        || (version < ClusterVersion.WITH_TENANTS
+                                && CommandCodec.needsTenants(command));
         return isTooNew ? notReady() : Optional.empty();
     }
 

@@ -2,21 +2,26 @@ package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.boot.exit.StartupException;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
+import io.quorate.client.TenantSettings;
 import io.quorate.client.core.Reason;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** A member of the first release would feed the messages of every group to group 1. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -38,6 +43,23 @@ final class GroupVersionTest {
                             NotDoneException.class,
                             () -> keyspaces.createInNewGroup("orders", KeyspaceLimits.NONE));
             assertEquals(Reason.UNSUPPORTED, refused.reason());
+
+            KeyspaceLimits none = KeyspaceLimits.NONE;
+            TenantSettings settings = TenantSettings.DEFAULT;
+            for (Executable ofTenants :
+                    List.<Executable>of(
+                            () ->
+                                    keyspaces.createTenant(
+                                            "orders", none, settings.withHistoryBytesMax(1)),
+                            () -> keyspaces.createLoading("orders", none, settings, "file", 1),
+                            () -> keyspaces.alterTenant("default", none, 1),
+                            () ->
+                                    keyspaces.beginLoad(
+                                            keyspaces.describe("default").keyspace(), "file", 1),
+                            () -> keyspaces.save("default", OutputStream.nullOutputStream()))) {
+                String why = assertThrows(NotDoneException.class, ofTenants).getMessage();
+                assertTrue(why.contains("needs cluster version 9"), why);
+            }
         }
     }
 }

@@ -19,6 +19,7 @@ import io.quorate.core.access.TestAccounts;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keys;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.LoadStep;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /** How rights come into the log of a group, and onto the disk in group 1. */
@@ -156,6 +158,24 @@ final class RightsReplicaTest {
         tell(cluster, TestAccounts.after(TAKEN, give("ann", Grant.of(WRITE))));
         assertEquals(Optional.of(new Outcome.Deleted(0, 0)), cluster.write(DELETE).outcome());
         assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(PUT).failure());
+    }
+
+    @Test
+    void aLoadAndALimitOnHistoryWaitForTheGroupsVersion() {
+        ReplicaCluster cluster = cluster(GroupId.FIRST);
+        cluster.putUntilDone("a", "1");
+        OptionalLong same = OptionalLong.empty();
+        var limit = new KeyspaceLimits.Alteration(same, same, same, OptionalLong.of(0));
+        List<Command> commands =
+                List.of(
+                        new Command.AlterKeyspace(Keyspaces.DEFAULT, limit),
+                        new Command.Load(Keyspaces.DEFAULT, "file", 1, new LoadStep.Begin()));
+        for (Command command : commands)
+            assertEquals(
+                    Optional.of(new Failure.NotLeader(Optional.empty())),
+                    cluster.write(command).failure());
+        cluster.upgradeVersion();
+        for (Command command : commands) assertTrue(cluster.write(command).outcome().isPresent());
     }
 
     @Test

@@ -78,7 +78,9 @@ final class KeyspaceDump {
     }
 
     /** Writes the file. It gets its end only if {@code lastCheck} does not throw. */
-    SavedKeyspace save(Keyspace keyspace, OutputStream out, Runnable lastCheck) throws IOException {
+    SavedKeyspace save(KeyspaceState state, OutputStream out, Runnable lastCheck)
+            throws IOException {
+        Keyspace keyspace = state.keyspace();
         Page page = page(0, ByteString.EMPTY);
         long revision = page.header().revision();
         // Leases have no history, so read them as near to that revision as possible.
@@ -87,7 +89,8 @@ final class KeyspaceDump {
         header.getLimitsBuilder()
                 .setKeysMax(keyspace.keysMax())
                 .setBytesMax(keyspace.bytesMax())
-                .setValueBytesMax(keyspace.valueBytesMax());
+                .setValueBytesMax(keyspace.valueBytesMax())
+                .setHistoryBytesMax(state.historyBytesMax());
         var file = new KeyspaceFile.Writer(out, header.build(), revision);
         long keys = 0;
         long bytes = 0;

@@ -19,13 +19,13 @@ public record KeyspaceLimits(
 
     /** Refuses a limit below 0. */
     public KeyspaceLimits {
-        check(keysMax);
-        check(bytesMax);
-        check(valueBytesMax);
+        check(keysMax.orElse(0));
+        check(bytesMax.orElse(0));
+        check(valueBytesMax.orElse(0));
     }
 
-    private static void check(OptionalLong limit) {
-        if (limit.orElse(0) < 0) throw KvException.invalid("a limit is 0 or more");
+    static void check(long limit) {
+        if (limit < 0) throw KvException.invalid("a limit is 0 or more");
     }
 
     /** A copy with a limit on the number of live keys. */

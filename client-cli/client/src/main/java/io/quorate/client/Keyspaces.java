@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Failure;
+import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.Routes;
@@ -52,7 +53,7 @@ public final class Keyspaces {
 
     /** Creates a keyspace. Fails with {@code KEYSPACE_EXISTS} if the name is taken. */
     public KeyspaceResult create(String name, KeyspaceLimits limits) {
-        return created(KeyspacesGrpc.getCreateMethod(), creation(name, limits));
+        return result(created(KeyspacesGrpc.getCreateMethod(), creation(name, limits)));
     }
 
     /**
@@ -71,13 +72,7 @@ public final class Keyspaces {
      * @param engine its name, such as {@code raft}; empty: the engine of group 1
      */
     public KeyspaceResult createInNewGroup(String name, KeyspaceLimits limits, String engine) {
-        long deadline = System.nanoTime() + client.options().timeoutNanos();
-        var request =
-                CreateKeyspaceInNewGroupRequest.newBuilder()
-                        .setKeyspace(creation(name, limits))
-                        .setEngine(engine)
-                        .build();
-        return onceServed(created(KeyspacesGrpc.getCreateInNewGroupMethod(), request), deadline);
+        return result(createTenant(name, limits, TenantSettings.DEFAULT.withEngine(engine)));
     }
 
     /**
@@ -90,14 +85,65 @@ public final class Keyspaces {
      */
     public KeyspaceResult createPlaced(
             String name, KeyspaceLimits limits, int copies, String engine) {
+        return result(
+                createTenant(
+                        name,
+                        limits,
+                        TenantSettings.DEFAULT.withCopies(copies).withEngine(engine)));
+    }
+
+    /**
+     * Creates a keyspace in a new group, with all the settings that such a keyspace can have.
+     *
+     * @throws DoneException if the keyspace was created, but its group had no leader in time
+     */
+    public KeyspaceState createTenant(String name, KeyspaceLimits limits, TenantSettings settings) {
+        return createTenant(creation(name, limits).toBuilder(), settings);
+    }
+
+    /**
+     * Like {@link #createTenant} and then {@link #beginLoad}, in one step. So the keyspace is never
+     * open before its load is finished.
+     */
+    public KeyspaceLoader createLoading(
+            String name,
+            KeyspaceLimits limits,
+            TenantSettings settings,
+            String source,
+            long baseRevision) {
+        var request = creation(name, limits).toBuilder();
+        request.getLoadingBuilder().setSource(source).setBaseRevision(baseRevision);
+        KeyspaceState made = createTenant(request, settings);
+        return new KeyspaceLoader(inGroupOf(made.keyspace()), source, baseRevision);
+    }
+
+    private KeyspaceState createTenant(
+            CreateKeyspaceRequest.Builder keyspace, TenantSettings settings) {
         long deadline = System.nanoTime() + client.options().timeoutNanos();
-        var request =
-                CreatePlacedKeyspaceRequest.newBuilder()
-                        .setKeyspace(creation(name, limits))
-                        .setEngine(engine)
-                        .setCopies(copies)
-                        .build();
-        return onceServed(created(KeyspacesGrpc.getCreatePlacedMethod(), request), deadline);
+        keyspace.getLimitsBuilder().setHistoryBytesMax(settings.historyBytesMax());
+        KeyspaceState made =
+                settings.copies().isPresent()
+                        ? created(
+                                KeyspacesGrpc.getCreatePlacedMethod(),
+                                CreatePlacedKeyspaceRequest.newBuilder()
+                                        .setKeyspace(keyspace)
+                                        .setEngine(settings.engine())
+                                        .setCopies(settings.copies().getAsInt())
+                                        .build())
+                        : created(
+                                KeyspacesGrpc.getCreateInNewGroupMethod(),
+                                CreateKeyspaceInNewGroupRequest.newBuilder()
+                                        .setKeyspace(keyspace)
+                                        .setEngine(settings.engine())
+                                        .build());
+        // A leader of an older release ignores both fields.
+        if (made.historyBytesMax() != settings.historyBytesMax()
+                || made.loading().isPresent() != keyspace.hasLoading()) {
+            delete(keyspace.getName());
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, "this cluster's release has no loads or limits on history");
+        }
+        return onceServed(made, deadline);
     }
 
     /**
@@ -127,7 +173,7 @@ public final class Keyspaces {
                         .setQuorum(QuorumWire.settings(settings))
                         .addAllReplicas(replicas)
                         .build();
-        KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
+        KeyspaceState made = created(KeyspacesGrpc.getCreateMethod(), request);
         // An older server ignores a request for counters or sets, and creates a plain quorum
         // keyspace. In that case, delete the keyspace and fail.
         Optional<Ring> ring = made.keyspace().ring();
@@ -145,10 +191,10 @@ public final class Keyspaces {
                     Reason.UNSUPPORTED,
                     "this cluster's release cannot create a keyspace on given members");
         }
-        return onceServed(made, deadline);
+        return result(onceServed(made, deadline));
     }
 
-    private KeyspaceResult onceServed(KeyspaceResult made, long deadline) {
+    private KeyspaceState onceServed(KeyspaceState made, long deadline) {
         String name = made.keyspace().name();
         int group = made.keyspace().group();
         try {
@@ -176,9 +222,9 @@ public final class Keyspaces {
         return request.build();
     }
 
-    private <Q extends MessageLite> KeyspaceResult created(
+    private <Q extends MessageLite> KeyspaceState created(
             MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
-        var made = directory.request(CallKind.WRITE, method, request, Keyspaces::result).await();
+        var made = directory.request(CallKind.WRITE, method, request, Keyspaces::state).await();
         Keyspace keyspace = made.keyspace();
         var route =
                 KeyspaceRoute.newBuilder()
@@ -213,7 +259,7 @@ public final class Keyspaces {
     }
 
     private PreparedCall<KeyspaceResult> described(RoutingMode mode, String name) {
-        return described(mode, name, Keyspaces::result);
+        return described(mode, name, response -> result(state(response)));
     }
 
     private <T extends CallResult> PreparedCall<T> described(
@@ -224,20 +270,22 @@ public final class Keyspaces {
         return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request, reader);
     }
 
-    /** Describes one keyspace, and says whether it is loading and how far. */
-    public LoadState loadState(String name) {
-        return described(RoutingMode.BY_DIRECTORY, name, Keyspaces::loadState).await();
+    /** Describes one keyspace, with the size of its history and the progress of its load. */
+    public KeyspaceState state(String name) {
+        return described(RoutingMode.BY_DIRECTORY, name, Keyspaces::state).await();
     }
 
-    private static LoadState loadState(KeyspaceResponse response) {
+    private static KeyspaceState state(KeyspaceResponse response) {
         io.quorate.v1.Keyspace keyspace = response.getKeyspace();
         var load = keyspace.getLoading();
         var progress =
-                new LoadState.Progress(
+                new KeyspaceState.Progress(
                         load.getSource(), load.getBaseRevision(), load.getRevision());
-        return new LoadState(
+        return new KeyspaceState(
                 Wire.header(response.getHeader()),
                 keyspace(keyspace),
+                keyspace.getHistoryBytes(),
+                keyspace.getLimits().getHistoryBytesMax(),
                 keyspace.hasLoading() ? Optional.of(progress) : Optional.empty());
     }
 
@@ -249,24 +297,25 @@ public final class Keyspaces {
      *     for a loading one, and with {@code COMPACTED} if a compaction passes the revision
      */
     public SavedKeyspace save(String name, OutputStream out) throws IOException {
-        Keyspace keyspace = savable(name);
+        KeyspaceState state = savable(name);
+        Keyspace keyspace = state.keyspace();
         Runnable isStillThere =
                 () -> {
-                    if (savable(name).id() != keyspace.id())
+                    if (savable(name).keyspace().id() != keyspace.id())
                         throw KvException.notDone(
                                 Reason.KEYSPACE_NOT_FOUND, "it was deleted meanwhile");
                 };
-        return new KeyspaceDump(inGroupOf(keyspace)).save(keyspace, out, isStillThere);
+        return new KeyspaceDump(inGroupOf(keyspace)).save(state, out, isStillThere);
     }
 
-    private Keyspace savable(String name) {
-        LoadState state = loadState(name);
+    private KeyspaceState savable(String name) {
+        KeyspaceState state = state(name);
         if (state.keyspace().ring().isPresent())
             throw KvException.invalid("a quorum keyspace has no revisions to save");
         if (state.loading().isPresent())
             throw KvException.notDone(
                     Reason.KEYSPACE_LOADING, "from " + state.loading().get().source());
-        return state.keyspace();
+        return state;
     }
 
     /**
@@ -284,8 +333,8 @@ public final class Keyspaces {
         return loader;
     }
 
-    /** Continues a load that {@link #loadState} has shown. This call sends nothing. */
-    public KeyspaceLoader continueLoad(Keyspace keyspace, LoadState.Progress progress) {
+    /** Continues a load that {@link #state} has shown. This call sends nothing. */
+    public KeyspaceLoader continueLoad(Keyspace keyspace, KeyspaceState.Progress progress) {
         return new KeyspaceLoader(inGroupOf(keyspace), progress.source(), progress.baseRevision());
     }
 
@@ -304,15 +353,41 @@ public final class Keyspaces {
      * with an empty {@code target}, and with at least the {@code version} in this result.
      */
     public KeyspaceResult alter(String name, KeyspaceLimits limits, RingAlteration ring) {
-        var request =
-                AlterKeyspaceRequest.newBuilder().setName(name).addAllReplicas(ring.replicas());
+        var request = alteration(name, limits).addAllReplicas(ring.replicas());
         ring.copies().ifPresent(request::setCopies);
         ring.r().ifPresent(request::setR);
         ring.w().ifPresent(request::setW);
+        return result(change(name, KeyspacesGrpc.getAlterMethod(), request.build()));
+    }
+
+    /**
+     * Like {@link #alter(String, KeyspaceLimits)}, and also sets the limit on the history of a
+     * keyspace with a group of its own. History from before the keyspace had such a limit does not
+     * count.
+     *
+     * @param historyBytesMax as in {@link TenantSettings}
+     * @throws DoneException if a leader of an older release has changed only the other limits
+     */
+    public KeyspaceState alterTenant(String name, KeyspaceLimits limits, long historyBytesMax) {
+        KeyspaceLimits.check(historyBytesMax);
+        var request = alteration(name, limits).setHistoryBytesMax(historyBytesMax);
+        KeyspaceState altered = change(name, KeyspacesGrpc.getAlterMethod(), request.build());
+        if (altered.historyBytesMax() == historyBytesMax) return altered;
+        throw KvException.of(
+                new Failure(
+                        Outcome.DONE,
+                        Reason.UNSUPPORTED,
+                        "this cluster's release has no limits on history, and has changed only the others",
+                        LeaderHint.NONE,
+                        Optional.of(altered.header().place())));
+    }
+
+    private static AlterKeyspaceRequest.Builder alteration(String name, KeyspaceLimits limits) {
+        var request = AlterKeyspaceRequest.newBuilder().setName(name);
         limits.keysMax().ifPresent(request::setKeysMax);
         limits.bytesMax().ifPresent(request::setBytesMax);
         limits.valueBytesMax().ifPresent(request::setValueBytesMax);
-        return change(name, KeyspacesGrpc.getAlterMethod(), request.build());
+        return request;
     }
 
     /**
@@ -321,7 +396,7 @@ public final class Keyspaces {
      */
     public KeyspaceResult delete(String name) {
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
-        KeyspaceResult deleted = change(name, KeyspacesGrpc.getDeleteMethod(), request);
+        KeyspaceResult deleted = result(change(name, KeyspacesGrpc.getDeleteMethod(), request));
         client.execute(() -> client.core.routes.deleted(name));
         return deleted;
     }
@@ -376,22 +451,17 @@ public final class Keyspaces {
                 List.copyOf(response.getAwaitedList()));
     }
 
-    private <Q extends MessageLite> KeyspaceResult change(
+    private <Q extends MessageLite> KeyspaceState change(
             String name, MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
         return client.keyspace(name)
                 .calls
                 .request(
-                        RoutingMode.BY_DIRECTORY,
-                        CallKind.WRITE,
-                        method,
-                        request,
-                        Keyspaces::result)
+                        RoutingMode.BY_DIRECTORY, CallKind.WRITE, method, request, Keyspaces::state)
                 .await();
     }
 
-    private static KeyspaceResult result(KeyspaceResponse response) {
-        return new KeyspaceResult(
-                Wire.header(response.getHeader()), keyspace(response.getKeyspace()));
+    private static KeyspaceResult result(KeyspaceState state) {
+        return new KeyspaceResult(state.header(), state.keyspace());
     }
 
     private static KeyspaceList all(ListKeyspacesResponse response) {

@@ -2,6 +2,7 @@ package io.quorate.cli.backup;
 
 import io.quorate.cli.output.Json;
 import io.quorate.client.SavedKeyspace;
+import io.quorate.wire.KeyspaceFile;
 
 import java.nio.file.Path;
 
@@ -9,6 +10,11 @@ import java.nio.file.Path;
 public final class SavedKeyspaceFormatter {
 
     private SavedKeyspaceFormatter() {}
+
+    /** What a file holds, under this name. */
+    public static SavedKeyspace saved(String name, KeyspaceFile.Summary file) {
+        return new SavedKeyspace(name, file.revision(), file.keys(), file.bytes(), file.leases());
+    }
 
     public static String words(SavedKeyspace saved) {
         return "keyspace %s at revision %s: %s of %s bytes, %s"

@@ -229,13 +229,7 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     private int print(KeyspaceFile.Summary sound) throws IOException {
-        var saved =
-                new SavedKeyspace(
-                        sound.keyspace().getName(),
-                        sound.revision(),
-                        sound.keys(),
-                        sound.bytes(),
-                        sound.leases());
+        SavedKeyspace saved = SavedKeyspaceFormatter.saved(sound.keyspace().getName(), sound);
         return print(
                 "sound, " + SavedKeyspaceFormatter.words(saved),
                 json -> SavedKeyspaceFormatter.fields(json, file, saved));

@@ -68,6 +68,11 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
         var ring = new RingAlteration(number(copies), number(r), number(w), replicas);
         if (ring.equals(RingAlteration.NONE))
             rejectOptions("without --copies, --r, --w or --replicas", "--wait");
+        else rejectOptions("in a quorum keyspace", "--max-history-bytes");
+        Optional<Long> history = options.historyBytesMax();
+        if (history.isPresent())
+            return KeyspaceFormatter.print(
+                    this, client.keyspaces().alterTenant(name, options.limits(), history.get()));
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
         if (waits) result = new AlterationWait(this, client).until(result);
         KeyspaceFormatter.print(this, result);

@@ -5,8 +5,8 @@ import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
-import io.quorate.client.LoadState;
 import io.quorate.client.Ring;
 
 import picocli.CommandLine.Command;
@@ -66,10 +66,9 @@ public final class KeyspaceCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            LoadState state = client.keyspaces().loadState(name);
+            KeyspaceState state = client.keyspaces().state(name);
+            if (state.keyspace().ring().isEmpty()) return KeyspaceFormatter.print(this, state);
             var result = new KeyspaceResult(state.header(), state.keyspace());
-            if (state.loading().isPresent())
-                return KeyspaceFormatter.print(this, result, state.loading().get());
             KeyspaceFormatter.print(this, result);
             Optional<Ring> ring = result.keyspace().ring().filter(it -> !it.awaited().isEmpty());
             if (ring.isEmpty() || wantsJson()) return ExitCode.DONE;

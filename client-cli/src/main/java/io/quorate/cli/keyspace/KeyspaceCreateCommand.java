@@ -1,7 +1,7 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.group.GroupCommand;
-import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -100,73 +100,52 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
                             + " revisions and leases. Default: ${DEFAULT-VALUE}")
     private String group = "1";
 
-    @Option(
-            names = "--engine",
-            paramLabel = "ENGINE",
-            description = "The consensus engine of the new group. Default: that of group 1")
-    private String engine = "";
-
-    @Option(
-            names = "--owner",
-            paramLabel = "USER",
-            description =
-                    "Make the keyspace the home of USER, who is added if missing."
-                            + " Needs the right root.")
-    private Optional<String> owner;
-
+    @Mixin private TenantOptions tenant;
     @Mixin private KeyspaceOptions options;
 
     @Override
     protected int run(KvClient client) throws IOException {
-        if (owner.isPresent()) {
-            if (replication == Replication.quorum)
-                throw usageError("a quorum keyspace cannot have an owner");
-            // This fails while users are off, or without the right root, before anything is made.
-            var _ = client.users().homes();
-        }
-        KeyspaceResult result = create(client.keyspaces());
-        owner.ifPresent(user -> setOwner(client, user));
-        return print(
-                KeyspaceFormatter.describe(result.keyspace()),
-                json -> KeyspaceFormatter.fields(json, result));
+        if (tenant.hasOwner() && replication == Replication.quorum)
+            throw usageError("a quorum keyspace cannot have an owner");
+        tenant.checkOwner(client);
+        KeyspaceState made = create(client.keyspaces());
+        setOwner(client);
+        return KeyspaceFormatter.print(this, made);
     }
 
     /** Deletes the new keyspace again if the cluster refuses its owner. */
-    private void setOwner(KvClient client, String user) {
+    private void setOwner(KvClient client) {
         try {
-            client.users().setHome(user, name);
+            tenant.setOwner(client, name);
         } catch (KvException why) {
             if (why.reason() == Reason.INVALID || why.reason() == Reason.UNSUPPORTED)
                 client.keyspaces().delete(name);
-            else
-                printNote(
-                        "the keyspace exists, but may lack its owner: run 'kvctl user set-home "
-                                + user
-                                + " "
-                                + name
-                                + "'.");
+            else printNote("the keyspace exists, but " + tenant.ownerAdvice(name) + ".");
             throw why;
         }
     }
 
-    private KeyspaceResult create(Keyspaces keyspaces) {
+    private KeyspaceState create(Keyspaces keyspaces) {
         if (replication == Replication.quorum) {
-            rejectOptions("with '--replication quorum'", "--group", "--engine");
+            rejectOptions(
+                    "with '--replication quorum'", "--group", "--engine", "--max-history-bytes");
             rejectEmpty("--replicas", replicas);
-            return keyspaces.createQuorum(name, options.limits(), ringSettings(), replicas);
+            return KeyspaceFormatter.state(
+                    keyspaces.createQuorum(name, options.limits(), ringSettings(), replicas));
         }
         if (copies.isPresent() && !group.equals("new"))
             throw usageError(
                     "--copies has no effect without '--replication quorum' or '--group new'");
         rejectOptions("without '--replication quorum'", "--r", "--w", "--conflict", "--replicas");
-        if (copies.isPresent()) {
-            checkRange("--copies", copies.get(), 1, GroupCommand.COPIES_MAX);
-            return keyspaces.createPlaced(name, options.limits(), copies.get(), engine);
-        }
-        if (group.equals("new")) return keyspaces.createInNewGroup(name, options.limits(), engine);
+        copies.ifPresent(number -> checkRange("--copies", number, 1, GroupCommand.COPIES_MAX));
+        if (group.equals("new"))
+            return keyspaces.createTenant(
+                    name,
+                    options.limits(),
+                    tenant.settings(copies, options.historyBytesMax().orElse(0L)));
         if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
-        rejectOptions("without '--group new'", "--engine");
-        return keyspaces.create(name, options.limits());
+        rejectOptions("without '--group new'", "--engine", "--max-history-bytes");
+        return KeyspaceFormatter.state(keyspaces.create(name, options.limits()));
     }
 
     private QuorumSettings ringSettings() {

@@ -6,7 +6,7 @@ import io.quorate.cli.output.QuorumFormatter;
 import io.quorate.client.Groups;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
-import io.quorate.client.LoadState;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.Ring;
 
 import java.io.IOException;
@@ -46,26 +46,42 @@ final class KeyspaceFormatter {
                 "the keys and bytes are those on " + node + ", which is not a replica. " + advice);
     }
 
-    /** Prints a keyspace that is loading. */
-    static int print(Subcommand command, KeyspaceResult result, LoadState.Progress load)
-            throws IOException {
-        String text =
-                "%s, loading from %s: began at revision %s, now at %s"
-                        .formatted(
-                                describe(result.keyspace()),
-                                load.source(),
-                                load.baseRevision(),
-                                load.revision());
-        return command.print(
-                text,
-                json ->
-                        fields(json, result.keyspace())
-                                .object("loading")
-                                .field("source", load.source())
-                                .field("base_revision", load.baseRevision())
-                                .field("revision", load.revision())
-                                .end()
-                                .header(result.header()));
+    /** A keyspace that is not loading, and has no limit on its history. */
+    static KeyspaceState state(KeyspaceResult result) {
+        return new KeyspaceState(result.header(), result.keyspace(), 0, 0, Optional.empty());
+    }
+
+    /** Prints a keyspace, with its limit on history and its load if it has them. */
+    static int print(Subcommand command, KeyspaceState state) throws IOException {
+        var text = new StringJoiner(", ").add(describe(state.keyspace()));
+        if (state.historyBytesMax() > 0)
+            text.add(of(state.historyBytes(), state.historyBytesMax(), " bytes of history"));
+        state.loading()
+                .ifPresent(
+                        load ->
+                                text.add(
+                                        "loading from %s: began at revision %s, now at %s"
+                                                .formatted(
+                                                        load.source(),
+                                                        load.baseRevision(),
+                                                        load.revision())));
+        return command.print(text.toString(), json -> fields(json, state));
+    }
+
+    private static void fields(Json json, KeyspaceState state) {
+        fields(json, state.keyspace());
+        if (state.historyBytesMax() > 0)
+            json.field("history_bytes", state.historyBytes())
+                    .field("history_bytes_max", state.historyBytesMax());
+        state.loading()
+                .ifPresent(
+                        load ->
+                                json.object("loading")
+                                        .field("source", load.source())
+                                        .field("base_revision", load.baseRevision())
+                                        .field("revision", load.revision())
+                                        .end());
+        json.header(state.header());
     }
 
     static void fields(Json json, KeyspaceResult result) {

@@ -33,6 +33,19 @@ final class KeyspaceOptions {
             description = "How many bytes one value may have, up to 1572864. 0 means the most.")
     private Optional<Long> valueBytesMax = Optional.empty();
 
+    @Option(
+            names = "--max-history-bytes",
+            converter = SizeConverter.class,
+            paramLabel = "N",
+            description =
+                    "With a group of its own: how many bytes of history the keyspace may keep."
+                            + " Then puts fail until a compaction. 0 means no limit.")
+    private Optional<Long> historyBytesMax = Optional.empty();
+
+    Optional<Long> historyBytesMax() {
+        return historyBytesMax;
+    }
+
     KeyspaceLimits limits() {
         return new KeyspaceLimits(limit(keysMax), limit(bytesMax), limit(valueBytesMax));
     }

@@ -9,13 +9,15 @@ import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.ProgressLine;
+import io.quorate.client.DoneException;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KeyspaceLoader;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.LoadState;
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.SavedKeyspace;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
@@ -72,23 +74,12 @@ final class KeyspaceRestoreCommand extends Subcommand {
     private Optional<String> from;
 
     @Option(
-            names = "--owner",
-            paramLabel = "USER",
-            description = "Make the keyspace the home of USER, who is added if missing.")
-    private Optional<String> owner;
-
-    @Option(
             names = "--copies",
             paramLabel = "N",
             description = "How many members hold the keys: 1 to 7. Default: all members")
     private Optional<Integer> copies;
 
-    @Option(
-            names = "--engine",
-            paramLabel = "ENGINE",
-            description = "The consensus engine of the new group. Default: that of group 1")
-    private String engine = "";
-
+    @Mixin private TenantOptions tenant;
     @Mixin private KeyspaceOptions options;
 
     @Override
@@ -161,9 +152,9 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         String name = newName.orElse(checked.summary().keyspace().getName());
         Keyspaces keyspaces = client.keyspaces();
-        Optional<LoadState> existing = find(keyspaces, name);
+        Optional<KeyspaceState> existing = find(keyspaces, name);
         if (existing.isPresent()) {
-            Optional<String> source = existing.get().loading().map(LoadState.Progress::source);
+            Optional<String> source = existing.get().loading().map(KeyspaceState.Progress::source);
             if (!source.equals(Optional.of(checked.source()))) {
                 String what = source.map(other -> " is loading from " + other).orElse(" exists");
                 return refuseUnchanged(
@@ -174,27 +165,20 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                 + ": delete it, or choose another name with --as");
             }
         }
-        if (owner.isPresent()) {
-            // This fails while users are off, or without the right root, before anything is made.
-            var _ = client.users().homes();
-        }
+        tenant.checkOwner(client);
         KeyspaceLimits limits = checked.limits(options.limits());
-        if (existing.isEmpty()) {
-            Optional<String> tooSmall = checked.whyNotWithin(limits);
-            if (tooSmall.isPresent()) return refuseUnchanged("KEYSPACE_FULL", tooSmall.get());
-            if (copies.isPresent()) keyspaces.createPlaced(name, limits, copies.get(), engine);
-            else keyspaces.createInNewGroup(name, limits, engine);
-        }
+        Optional<String> tooSmall = checked.whyNotWithin(limits);
+        if (existing.isEmpty() && tooSmall.isPresent())
+            return refuseUnchanged("KEYSPACE_FULL", tooSmall.get());
+        String wayOn = "run the command again to continue, or delete the keyspace " + name;
         KeyspaceLoader loader;
         try {
             loader =
                     existing.isPresent()
                             ? resume(keyspaces, existing.get())
-                            : begin(keyspaces, name, checked);
-        } catch (KvException why) {
-            if (existing.isPresent()) throw why;
-            return stopped(
-                    why, "the keyspace " + name + " is empty: delete it before you try again");
+                            : create(keyspaces, name, limits, checked);
+        } catch (OutcomeUnknownException | DoneException why) {
+            return stopped(why, wayOn);
         }
         long revision;
         var keys = new AtomicLong();
@@ -202,23 +186,14 @@ final class KeyspaceRestoreCommand extends Subcommand {
             checked.load(loader, keys::incrementAndGet);
             revision = loader.finish(loader.baseRevision());
         } catch (KvException why) {
-            return stopped(
-                    why, "run the command again to continue, or delete the keyspace " + name);
+            return stopped(why, wayOn);
         }
         try {
-            owner.ifPresent(user -> client.users().setHome(user, name));
+            tenant.setOwner(client, name);
         } catch (KvException why) {
-            String advice = "run 'kvctl user set-home " + owner.orElseThrow() + " " + name + "'";
-            return stopped(why, "the keyspace is restored, but may lack its owner: " + advice);
+            return stopped(why, "the keyspace is restored, but " + tenant.ownerAdvice(name));
         }
-        KeyspaceFile.Summary summary = checked.summary();
-        var saved =
-                new SavedKeyspace(
-                        name,
-                        summary.revision(),
-                        summary.keys(),
-                        summary.bytes(),
-                        summary.leases());
+        SavedKeyspace saved = SavedKeyspaceFormatter.saved(name, checked.summary());
         return print(
                 "restored "
                         + SavedKeyspaceFormatter.words(saved)
@@ -236,25 +211,31 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
     }
 
-    private static Optional<LoadState> find(Keyspaces keyspaces, String name) {
+    private static Optional<KeyspaceState> find(Keyspaces keyspaces, String name) {
         try {
-            return Optional.of(keyspaces.loadState(name));
+            return Optional.of(keyspaces.state(name));
         } catch (KvException why) {
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
             return Optional.empty();
         }
     }
 
-    private static KeyspaceLoader begin(Keyspaces keyspaces, String name, CheckedFile checked) {
-        LoadState empty = keyspaces.loadState(name);
-        long base = Math.max(checked.summary().revision(), empty.header().revision());
-        return keyspaces.beginLoad(empty.keyspace(), checked.source(), base);
+    private KeyspaceLoader create(
+            Keyspaces keyspaces, String name, KeyspaceLimits limits, CheckedFile checked) {
+        KeyspaceFile.Summary saved = checked.summary();
+        long history =
+                options.historyBytesMax().orElse(saved.keyspace().getLimits().getHistoryBytesMax());
+        return keyspaces.createLoading(
+                name, limits, tenant.settings(copies, history), checked.source(), saved.revision());
     }
 
     /** The load may have stopped at a limit, so limits that are given now count. */
-    private KeyspaceLoader resume(Keyspaces keyspaces, LoadState state) {
+    private KeyspaceLoader resume(Keyspaces keyspaces, KeyspaceState state) {
         Keyspace keyspace = state.keyspace();
-        if (!options.limits().equals(KeyspaceLimits.NONE))
+        Optional<Long> history = options.historyBytesMax();
+        if (history.isPresent())
+            keyspaces.alterTenant(keyspace.name(), options.limits(), history.get());
+        else if (!options.limits().equals(KeyspaceLimits.NONE))
             keyspaces.alter(keyspace.name(), options.limits());
         return keyspaces.continueLoad(keyspace, state.loading().orElseThrow());
     }

@@ -10,9 +10,9 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLoader;
 import io.quorate.client.KeyspaceLoader.Comparison;
 import io.quorate.client.KeyspaceLoader.Event;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvException;
-import io.quorate.client.LoadState;
 import io.quorate.client.core.Reason;
 
 import java.io.IOException;
@@ -77,7 +77,7 @@ final class RevisionImport {
 
     RevisionImport(
             Keyspaces keyspaces,
-            LoadState state,
+            KeyspaceState state,
             EtcdHistory etcd,
             Interruption interruption,
             Listener listener) {
@@ -86,14 +86,14 @@ final class RevisionImport {
         this.etcd = etcd;
         this.interruption = interruption;
         this.listener = listener;
-        Optional<String> source = state.loading().map(LoadState.Progress::source);
+        Optional<String> source = state.loading().map(KeyspaceState.Progress::source);
         if (source.isPresent() && !source.get().equals(etcd.name()))
             throw unfit(target, "is loading from " + source.get() + ", and this is " + etcd.name());
         this.isLoading = source.isPresent();
     }
 
     /** Throws unless the keyspace can be loaded, or is loading. */
-    static void checkFits(LoadState state) {
+    static void checkFits(KeyspaceState state) {
         Keyspace keyspace = state.keyspace();
         if (keyspace.ring().isPresent())
             throw unfit(keyspace, "is a quorum keyspace, which has no revisions");
@@ -247,17 +247,19 @@ final class RevisionImport {
     private Optional<EtcdHistory.Events> resume() {
         loader = Optional.empty();
         isFinishSent = false;
-        LoadState state = state();
+        KeyspaceState state = state();
         if (isLoading && state.loading().isEmpty()) return Optional.empty();
         long oldest = etcd.oldestRevision();
         long reached =
-                state.loading().map(LoadState.Progress::revision).orElse(state.header().revision());
+                state.loading()
+                        .map(KeyspaceState.Progress::revision)
+                        .orElse(state.header().revision());
         long newest = etcd.revision();
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         // The keyspace may have only a part of its last revision, so that one is read again.
         // It must be above the compacted one, of which etcd has dropped the deletes.
-        Optional<LoadState.Progress> usable =
+        Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(
                                 load ->
@@ -279,12 +281,12 @@ final class RevisionImport {
         return Optional.of(etcd.events(first));
     }
 
-    private static boolean hasEvents(LoadState.Progress load) {
+    private static boolean hasEvents(KeyspaceState.Progress load) {
         return load.revision() > load.baseRevision();
     }
 
-    private LoadState state() {
-        LoadState state = keyspaces.loadState(target.name());
+    private KeyspaceState state() {
+        KeyspaceState state = keyspaces.state(target.name());
         if (state.keyspace().id() == target.id()) return state;
         throw new MoveException(
                 Why.KEYSPACE_NOT_FOUND, "the keyspace " + target.name() + " was deleted meanwhile");
@@ -297,7 +299,7 @@ final class RevisionImport {
                         && (why.reason() == Reason.INVALID || why.reason() == Reason.KEYSPACE_FULL);
         boolean isLost = failure instanceof MoveException why && why.why() == Why.CANNOT_RESUME;
         if (!isLoading || !(isRefused || isLost)) throw failure;
-        Optional<LoadState.Progress> now = state().loading();
+        Optional<KeyspaceState.Progress> now = state().loading();
         if (now.isEmpty()) return;
         if (++restarts > RESTARTS_MAX) throw failure;
         boolean isOvertaken =

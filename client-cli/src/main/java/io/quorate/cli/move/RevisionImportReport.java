@@ -5,9 +5,9 @@ import io.quorate.cli.move.source.EtcdHistory;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.cli.output.Json;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.Keyspaces;
 import io.quorate.client.KvException;
-import io.quorate.client.LoadState;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
@@ -33,7 +33,7 @@ final class RevisionImportReport implements RevisionImport.Listener {
 
     /** Returns the exit code. */
     int run(Keyspaces keyspaces, EtcdAccess access, Goal goal) throws IOException {
-        LoadState state = keyspaces.loadState(keyspace);
+        KeyspaceState state = keyspaces.state(keyspace);
         Optional<RevisionImport> begun = Optional.empty();
         try {
             RevisionImport.checkFits(state);

@@ -51,6 +51,11 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "there is no room for another keyspace of this kind",
                             "Raise that limit, or delete a keyspace first"),
                     new SpecialErrorMessage(
+                            Reason.KEYSPACE_FULL,
+                            "of history",
+                            "the keyspace's history is full",
+                            "Run 'kvctl compact', or raise --max-history-bytes with 'kvctl keyspace alter'"),
+                    new SpecialErrorMessage(
                             Reason.NO_LEADER,
                             "no leader of group",
                             "the keyspace's group has no leader at the moment",

@@ -85,6 +85,10 @@ final class KeyspacePlacement {
         return members.founders();
     }
 
+    boolean isOfFirstGroup() {
+        return group.id().isFirst();
+    }
+
     /** Throws a gRPC error unless the cluster can have placed groups. */
     void requirePlacement() {
         requireVersion("placement", ClusterVersion.WITH_PLACEMENT);
@@ -196,6 +200,15 @@ final class KeyspacePlacement {
         requireVersion(feature, ClusterVersion.WITH_RING_TYPES);
     }
 
+    /**
+     * Throws a gRPC error unless the cluster has {@link ClusterVersion#WITH_TENANTS}. A new group
+     * raises its own version a moment after its election, so group 1's counts too.
+     */
+    void requireTenants(String feature) {
+        if (localGroups.firstState().clusterVersion() < ClusterVersion.WITH_TENANTS)
+            requireVersion(feature, ClusterVersion.WITH_TENANTS);
+    }
+
     private void requireVersion(String feature, int version) {
         if (group.state().clusterVersion() < version)
             throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");
@@ -261,6 +274,8 @@ final class KeyspacePlacement {
     /** The protobuf description of a keyspace that is listed in this group's state. */
     io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
+        if (keyspace.limits().historyBytesMax() > 0)
+            plain.setHistoryBytes(group.state().keyspaces().history().bytes());
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
         for (ServedRing held : localGroups.rings().get()) {
             if (held.keyspace().id() == keyspace.id())

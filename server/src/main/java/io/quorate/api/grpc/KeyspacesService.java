@@ -18,6 +18,7 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
+import io.quorate.core.state.table.LoadProgress;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AlterKeyspaceRequest;
@@ -46,8 +47,11 @@ import java.util.function.Supplier;
 record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRecovery recovery)
         implements KeyspacesGrpc.AsyncService {
 
+    private static final String HISTORY_LIMIT = "a limit on history";
+
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        if (tenantFeature(request).isPresent()) throw needsOwnGroup(tenantFeature(request).get());
         if (request.getReplication() == Replication.QUORUM)
             createOutsideFirstGroup(
                     request,
@@ -63,9 +67,11 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         createOutsideFirstGroup(
                 request.getKeyspace(),
                 () ->
-                        new Route.InGroup(
-                                placement.engine(request.getEngine()),
-                                placement.placementMembers()),
+                        withLoadOf(
+                                request.getKeyspace(),
+                                new Route.InGroup(
+                                        placement.engine(request.getEngine()),
+                                        placement.placementMembers())),
                 responses);
     }
 
@@ -76,9 +82,31 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         createOutsideFirstGroup(
                 request.getKeyspace(),
                 () ->
-                        placement.newPlacedGroup(
-                                placement.engine(request.getEngine()), request.getCopies()),
+                        withLoadOf(
+                                request.getKeyspace(),
+                                placement.newPlacedGroup(
+                                        placement.engine(request.getEngine()),
+                                        request.getCopies())),
                 responses);
+    }
+
+    /** Names a feature of the request that only a keyspace with a group of its own can have. */
+    private static Optional<String> tenantFeature(CreateKeyspaceRequest request) {
+        if (request.hasLoading()) return Optional.of("a load");
+        return request.getLimits().getHistoryBytesMax() == 0
+                ? Optional.empty()
+                : Optional.of(HISTORY_LIMIT);
+    }
+
+    private static StatusRuntimeException needsOwnGroup(String feature) {
+        return GrpcErrors.invalid(feature + " needs a consensus keyspace with a group of its own");
+    }
+
+    private static Route withLoadOf(CreateKeyspaceRequest request, Route.InGroup route) {
+        if (!request.hasLoading()) return route;
+        var load = request.getLoading();
+        return route.withLoad(
+                Optional.of(new Route.InitialLoad(load.getSource(), load.getBaseRevision())));
     }
 
     private static void requireConsensus(CreateKeyspaceRequest request) {
@@ -97,6 +125,7 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
+                    tenantFeature(request).ifPresent(placement::requireTenants);
                     var command = new Command.CreateRoutedKeyspace(creation(request), route.get());
                     var counted =
                             placement.reserveCapacity(
@@ -115,7 +144,10 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                 request.getName(),
                 replication(request),
                 new KeyspaceLimits(
-                        limits.getKeysMax(), limits.getBytesMax(), limits.getValueBytesMax()));
+                        limits.getKeysMax(),
+                        limits.getBytesMax(),
+                        limits.getValueBytesMax(),
+                        limits.getHistoryBytesMax()));
     }
 
     private static Keyspace.Replication replication(CreateKeyspaceRequest request) {
@@ -137,6 +169,10 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         Permit permit = Permit.ofCall();
         IntConsumer alter =
                 id -> {
+                    if (request.hasHistoryBytesMax()) {
+                        placement.requireTenants(HISTORY_LIMIT);
+                        if (placement.isOfFirstGroup()) throw needsOwnGroup(HISTORY_LIMIT);
+                    }
                     var limits = new Command.AlterKeyspace(id, limitsOf(request));
                     if (placement.ringOf(id).isPresent())
                         alterRing(permit, limits, request, responses);
@@ -153,6 +189,9 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                 request.hasBytesMax() ? OptionalLong.of(request.getBytesMax()) : unchanged,
                 request.hasValueBytesMax()
                         ? OptionalLong.of(request.getValueBytesMax())
+                        : unchanged,
+                request.hasHistoryBytesMax()
+                        ? OptionalLong.of(request.getHistoryBytesMax())
                         : unchanged);
     }
 
@@ -223,18 +262,31 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
             StreamObserver<KeyspaceResponse> responses) {
         Optional<SessionTokenState> session = group.headers().session(context);
         group.writes()
-                .command(permit, command, responses, (done, at) -> changed(done, at, session));
+                .command(
+                        permit,
+                        command,
+                        responses,
+                        (done, at) -> changed(command, done, at, session));
     }
 
     private KeyspaceResponse changed(
-            Outcome outcome, ReplicaPosition position, Optional<SessionTokenState> session) {
+            Command command,
+            Outcome outcome,
+            ReplicaPosition position,
+            Optional<SessionTokenState> session) {
         if (!(outcome instanceof Outcome.OfKeyspace(long revision, Keyspace keyspace))) {
             throw new InvariantViolation("a keyspace's command came out as " + outcome);
         }
-        return KeyspaceResponse.newBuilder()
-                .setHeader(group.headers().ofWrite(position, revision, session))
-                .setKeyspace(placement.toWire(keyspace))
-                .build();
+        var response =
+                KeyspaceResponse.newBuilder()
+                        .setHeader(group.headers().ofWrite(position, revision, session))
+                        .setKeyspace(placement.toWire(keyspace));
+        if (command instanceof Command.CreateRoutedKeyspace(_, Route.InGroup route))
+            route.load()
+                    .map(load -> LoadProgress.atStart(load.source(), load.base()))
+                    .map(LoadingService::toWire)
+                    .ifPresent(response.getKeyspaceBuilder()::setLoading);
+        return response.build();
     }
 
     @Override

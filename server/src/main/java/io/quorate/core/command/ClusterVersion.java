@@ -75,7 +75,7 @@ public final class ClusterVersion {
     /** The version that added groups on some of the members. */
     public static final int WITH_PLACEMENT = 9;
 
-    /** The version that added users' home keyspaces, and the loading of a keyspace. */
+    /** The version that added users' home keyspaces, loads, and limits on history. */
     public static final int WITH_TENANTS = 9;
 
     /** The highest version that this software understands. */

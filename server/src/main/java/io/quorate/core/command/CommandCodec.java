@@ -85,6 +85,7 @@ public final class CommandCodec {
 
     private static final int BYTES_MAX = 2;
     private static final int VALUE_BYTES_MAX = 4;
+    private static final int HISTORY_BYTES_MAX = 8;
 
     /**
      * A flag of the wrapper command {@code By}, which adds the user's identity to a command. The
@@ -212,12 +213,14 @@ public final class CommandCodec {
         alter.limits().keysMax().ifPresent(to::varint);
         alter.limits().bytesMax().ifPresent(to::varint);
         alter.limits().valueBytesMax().ifPresent(to::varint);
+        alter.limits().historyBytesMax().ifPresent(to::varint);
     }
 
     private static int flags(KeyspaceLimits.Alteration limits) {
         return (limits.keysMax().isPresent() ? KEYS_MAX : NO_FLAGS)
                 | (limits.bytesMax().isPresent() ? BYTES_MAX : NO_FLAGS)
-                | (limits.valueBytesMax().isPresent() ? VALUE_BYTES_MAX : NO_FLAGS);
+                | (limits.valueBytesMax().isPresent() ? VALUE_BYTES_MAX : NO_FLAGS)
+                | (limits.historyBytesMax().isPresent() ? HISTORY_BYTES_MAX : NO_FLAGS);
     }
 
     /** The initial buffer size: enough for frequent commands. The buffer grows for others. */
@@ -323,7 +326,8 @@ public final class CommandCodec {
             case COMPACT -> BY_AGE;
             case BY -> TIMED | FOR_LOCK | IN_BULK | ACROSS_GROUPS;
             case ONCE -> ACROSS_GROUPS;
-            case ALTER_KEYSPACE, ALTER_RING -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
+            case ALTER_KEYSPACE -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX | HISTORY_BYTES_MAX;
+            case ALTER_RING -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
             default -> NO_FLAGS;
         };
     }
@@ -333,8 +337,10 @@ public final class CommandCodec {
         OptionalLong keysMax = limit(reader, flags & KEYS_MAX);
         OptionalLong bytesMax = limit(reader, flags & BYTES_MAX);
         OptionalLong valueBytesMax = limit(reader, flags & VALUE_BYTES_MAX);
+        OptionalLong historyBytesMax = limit(reader, flags & HISTORY_BYTES_MAX);
         return new Command.AlterKeyspace(
-                keyspace, new KeyspaceLimits.Alteration(keysMax, bytesMax, valueBytesMax));
+                keyspace,
+                new KeyspaceLimits.Alteration(keysMax, bytesMax, valueBytesMax, historyBytesMax));
     }
 
     private static OptionalLong limit(RowReader reader, int flag) {
@@ -446,9 +452,12 @@ public final class CommandCodec {
         return hasKind(command, SKIP_REVISIONS);
     }
 
-    /** Whether an encoded command is a {@link Command.Load}, with or without a user. */
-    public static boolean loads(Bytes command) {
-        return hasKind(command, LOAD);
+    /** Whether an encoded command is a step of a load, or changes a limit on history. */
+    public static boolean needsTenants(Bytes command) {
+        return hasKind(command, LOAD)
+                || (hasKind(command, ALTER_KEYSPACE)
+                        && decode(command).withoutUser() instanceof Command.AlterKeyspace alter
+                        && alter.limits().historyBytesMax().isPresent());
     }
 
     /** False if an encoded command is of a kind that puts no key. */

@@ -243,7 +243,8 @@ public final class Limits {
                             : Optional.empty();
             case Command.CreateKeyspace create ->
                     Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
-            case Command.CreateRoutedKeyspace create -> whyInvalid(create.keyspace());
+            case Command.CreateRoutedKeyspace create ->
+                    whyInvalid(create.keyspace()).or(() -> LoadLimits.whyInvalid(create.route()));
             case Command.AlterKeyspace alter -> alter.limits().whyInvalid();
             case Command.AlterRing alter ->
                     alter.target().isEmpty()

@@ -14,16 +14,27 @@ final class LoadLimits {
 
     private LoadLimits() {}
 
-    static Optional<String> whyInvalid(Command.Load load) {
-        String source = load.source();
+    /** Checks the load that a new group begins with, if it has one. */
+    static Optional<String> whyInvalid(Route route) {
+        return route instanceof Route.InGroup group
+                ? group.load().flatMap(load -> whyInvalid(load.source(), load.base()))
+                : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalid(String source, long base) {
         if (source.length() > LoadStep.SOURCE_CHARACTERS_MAX
                 || source.chars().anyMatch(its -> its < ' ' || its > '~'))
             return Optional.of(
                     "a source has at most "
                             + LoadStep.SOURCE_CHARACTERS_MAX
                             + " printable ASCII characters");
+        return unless(isFrom(0, base), "a base revision is at most 2^60");
+    }
+
+    static Optional<String> whyInvalid(Command.Load load) {
         long base = load.base();
-        if (!isFrom(0, base)) return Optional.of("a base revision is at most 2^60");
+        Optional<String> invalid = whyInvalid(load.source(), base);
+        if (invalid.isPresent()) return invalid;
         return switch (load.step()) {
             case LoadStep.Begin() -> Optional.empty();
             case LoadStep.BaseKeys(var keys) -> first(keys, key -> whyInvalid(key, base));

@@ -36,7 +36,10 @@ public sealed interface Rejection {
     /** There are already {@code max} keyspaces with a consensus group or ring of their own. */
     record TooManyGroups(int max) implements Rejection {}
 
-    /** The command would make a keyspace hold more keys or bytes than its limits allow. */
+    /**
+     * The command would make a keyspace hold more keys or bytes than its limits allow. If the
+     * history is what is full, {@code limits} has only the limit on that.
+     */
     record KeyspaceFull(String name, KeyspaceLimits limits) implements Rejection {}
 
     /** A value is larger than the {@code max} bytes that its keyspace allows. */

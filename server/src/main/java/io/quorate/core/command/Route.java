@@ -22,16 +22,25 @@ public sealed interface Route {
      * @param founders the group's initial members. Empty in a restored cluster, where all groups
      *     start with the cluster's initial members
      * @param placed the group's replicas; empty if it is on all members
+     * @param load the load that the group begins with, if any. It stays after the load is finished,
+     *     because a replica that is added later starts from the same initial state
      */
-    record InGroup(EngineKind engine, Members founders, Optional<ReplicaSet> placed)
+    record InGroup(
+            EngineKind engine,
+            Members founders,
+            Optional<ReplicaSet> placed,
+            Optional<InitialLoad> load)
             implements Route {
 
         private static final int KIND = 1;
         private static final int KIND_IF_PLACED = 3;
 
+        /** A bit of either kind. It says that a load follows. */
+        private static final int HAS_LOAD = 4;
+
         /** A group on all members. */
         public InGroup(EngineKind engine, Members founders) {
-            this(engine, founders, Optional.empty());
+            this(engine, founders, Optional.empty(), Optional.empty());
         }
 
         /** A new group on some nodes. Its members need no addresses, because group 1 has them. */
@@ -41,12 +50,20 @@ public sealed interface Route {
                 Collection<NodeId> voters,
                 Collection<NodeId> learners) {
             Members founders = Members.withoutAddresses(voters, learners);
-            return new InGroup(engine, founders, Optional.of(ReplicaSet.of(copies, founders)));
+            return new InGroup(
+                    engine,
+                    founders,
+                    Optional.of(ReplicaSet.of(copies, founders)),
+                    Optional.empty());
         }
 
         /** This route for a group that begins in the given epoch of its cluster. */
         public InGroup inEpoch(long epoch) {
-            return new InGroup(engine, founders.inEpoch(epoch), placed);
+            return new InGroup(engine, founders.inEpoch(epoch), placed, load);
+        }
+
+        public InGroup withLoad(Optional<InitialLoad> first) {
+            return new InGroup(engine, founders, placed, first);
         }
 
         /**
@@ -60,6 +77,9 @@ public sealed interface Route {
         }
     }
 
+    /** The source and base revision of a load. Since {@link ClusterVersion#WITH_TENANTS}. */
+    record InitialLoad(String source, long base) {}
+
     /** The keyspace is replicated by quorums, without a leader. */
     record OnRing(Ring ring) implements Route {
 
@@ -69,10 +89,12 @@ public sealed interface Route {
     /** Encodes the route for commands and rows: one byte for its kind, and then its fields. */
     default void write(RowWriter to) {
         switch (this) {
-            case InGroup(EngineKind engine, Members founders, var placed) -> {
-                to.unsignedByte(placed.isPresent() ? InGroup.KIND_IF_PLACED : InGroup.KIND);
+            case InGroup(EngineKind engine, Members founders, var placed, var load) -> {
+                int kind = placed.isPresent() ? InGroup.KIND_IF_PLACED : InGroup.KIND;
+                to.unsignedByte(load.isPresent() ? kind | InGroup.HAS_LOAD : kind);
                 to.text(engine.word()).sized(founders.encode());
                 placed.ifPresent(replicas -> replicas.write(to));
+                load.ifPresent(its -> to.text(its.source()).varint(its.base()));
             }
             case OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(OnRing.KIND), ring);
         }
@@ -81,8 +103,10 @@ public sealed interface Route {
     static Route read(RowReader from) {
         int kind = from.unsignedByte();
         if (kind == OnRing.KIND) return new OnRing(RingCodec.ring(from));
-        boolean isPlaced = kind == InGroup.KIND_IF_PLACED;
-        if (kind != InGroup.KIND && !isPlaced)
+        boolean hasLoad = (kind & InGroup.HAS_LOAD) != 0;
+        int group = kind & ~InGroup.HAS_LOAD;
+        boolean isPlaced = group == InGroup.KIND_IF_PLACED;
+        if (group != InGroup.KIND && !isPlaced)
             throw from.malformed("has the unknown route " + kind);
         String word = from.text();
         Optional<EngineKind> engine = EngineKind.named(word);
@@ -91,6 +115,9 @@ public sealed interface Route {
         return new InGroup(
                 engine.get(),
                 founders,
-                isPlaced ? Optional.of(ReplicaSet.read(from)) : Optional.empty());
+                isPlaced ? Optional.of(ReplicaSet.read(from)) : Optional.empty(),
+                hasLoad
+                        ? Optional.of(new InitialLoad(from.text(), from.varint()))
+                        : Optional.empty());
     }
 }

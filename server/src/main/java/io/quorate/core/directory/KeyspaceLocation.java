@@ -39,7 +39,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
      */
     KeyspaceLocation restored(long clusterId, List<NodeId> nodes) {
         return switch (route) {
-            case Route.InGroup(EngineKind engine, _, var placed) ->
+            case Route.InGroup(EngineKind engine, _, var placed, var load) ->
                     new KeyspaceLocation(
                             group,
                             keyspace,
@@ -47,7 +47,8 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                                             old ->
                                                     Route.InGroup.placedOn(
                                                             engine, old.copies(), nodes, List.of()))
-                                    .orElse(new Route.InGroup(engine, Members.NONE)));
+                                    .orElse(new Route.InGroup(engine, Members.NONE))
+                                    .withLoad(load));
             case Route.OnRing(Ring old) -> on(old.restored(clusterId));
         };
     }
@@ -67,6 +68,11 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     /** The replica set of a placed group; empty for a ring, and for a group on all members. */
     public Optional<ReplicaSet> placed() {
         return route instanceof Route.InGroup group ? group.placed() : Optional.empty();
+    }
+
+    /** The load that the keyspace's group begins with, if any. */
+    public Optional<Route.InitialLoad> initialLoad() {
+        return route instanceof Route.InGroup group ? group.load() : Optional.empty();
     }
 
     /** The id under which a node takes part in this group or ring; empty if it does not. */
@@ -122,7 +128,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return new KeyspaceLocation(
                 group,
                 keyspace,
-                new Route.InGroup(old.engine(), old.founders(), Optional.of(replicas)));
+                new Route.InGroup(old.engine(), old.founders(), Optional.of(replicas), old.load()));
     }
 
     private KeyspaceLocation on(Ring ring) {

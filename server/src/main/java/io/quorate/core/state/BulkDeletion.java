@@ -146,6 +146,7 @@ final class BulkDeletion {
         state.pending().deleteAll(batch, span);
         state.digest().removed(digest);
         state.keyspaces().removed(span.keyspace(), usage);
+        state.keyspaces().addedToHistory(span.keyspace(), state.pending().revision() + 1, usage);
         for (LeasedKey key : leased) state.leases().moved(key.row(), key.lease(), 0);
         state.events().addUnbuffered(span);
         return new Outcome.Deleted(state.pending().advance(), copied);

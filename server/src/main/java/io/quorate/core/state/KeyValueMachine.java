@@ -518,8 +518,10 @@ public final class KeyValueMachine {
                     leases.isLive(revoke.lease(), owner)
                             ? executor.endLease(revoke.lease(), rules, batch)
                             : LeaseTable.unknown(revoke.lease());
-            case Command.Compact compact -> history.compact(compact, pending.revision());
-            case Command.CompactOlder older -> history.compact(older, now, pending.revision());
+            case Command.Compact compact ->
+                    keyspaces.history().after(history.compact(compact, pending.revision()));
+            case Command.CompactOlder older ->
+                    keyspaces.history().after(history.compact(older, now, pending.revision()));
             case Command.SkipRevisions(long revision) -> skipTo(revision);
             case Command.Load step -> load(step, now);
             case Command.RaiseVersion raise -> raiseVersion(raise);
@@ -707,6 +709,11 @@ public final class KeyValueMachine {
             leases.moved(change.row(), change.leaseBefore(), change.lease());
             keyspaces.changed(change);
             if (!load.isLoading()) events.add(change, store);
+        }
+
+        @Override
+        public void addedToHistory(EntryChanges.Change change) {
+            keyspaces.addedToHistory(change);
         }
 
         @Override

@@ -70,9 +70,7 @@ record KeyspaceLoader(
         int id = load.keyspace();
         return switch (load.step()) {
             case LoadStep.Begin() -> {
-                table.update(
-                        new LoadProgress(
-                                load.source(), load.base(), ChangeId.first(load.base()), false));
+                table.update(LoadProgress.atStart(load.source(), load.base()));
                 yield DONE;
             }
             case LoadStep.BaseKeys(var keys) -> each(keys, key -> store(id, key, batch));
@@ -156,7 +154,10 @@ record KeyspaceLoader(
         Optional<VersionRow> live = changes.live(row);
         if (key.version().version() != 0) changes.replace(row, live, key.version());
         else live.ifPresent(its -> changes.delete(row, its));
-        Optional<Rejection> why = whyBeyondLimits(keyspace, key.version().value());
+        Optional<Rejection> why =
+                keyspaces
+                        .whyNotPut(keyspace, key.version().value().size())
+                        .or(() -> keyspaces.checkLiveQuota(changes.changes(), txns::reserved));
         if (why.isEmpty()) changes.commitWithoutHistory(batch);
         return why;
     }
@@ -172,7 +173,10 @@ record KeyspaceLoader(
             changes.put(id, row, live, event.value().get(), event.lease());
         else if (live.isPresent()) changes.delete(id, row, live.get());
         else return unfit(event, "deletes a key that the keyspace lacks");
-        Optional<Rejection> why = whyBeyondLimits(keyspace, event.value().orElse(Bytes.EMPTY));
+        Optional<Rejection> why =
+                keyspaces
+                        .whyNotPut(keyspace, event.value().orElse(Bytes.EMPTY).size())
+                        .or(() -> keyspaces.checkQuota(changes.changes(), txns::reserved));
         if (why.isPresent()) return why;
         changes.commitWithoutRevision(batch);
         table.update(progress().after(id));
@@ -183,12 +187,6 @@ record KeyspaceLoader(
         return Optional.of(new Rejection.LoadRefused("revision " + event.revision() + " " + how));
     }
 
-    private Optional<Rejection> whyBeyondLimits(int keyspace, Bytes value) {
-        return keyspaces
-                .whyNotPut(keyspace, value.size())
-                .or(() -> keyspaces.checkQuota(changes.changes(), txns::reserved));
-    }
-
     private Outcome finish(Command.Load load, long last, long now, StoreBatch batch) {
         OptionalLong missing = leases.firstMissing(store);
         if (missing.isPresent())
@@ -196,7 +194,7 @@ record KeyspaceLoader(
         long first = Math.max(pending.revision(), last) + JUMP * InitialState.idRange(store);
         pending.skip(first - pending.revision());
         batch.put(ColumnFamily.META, RevisionJumps.KEY, RevisionJumps.encodeOnly(last, first));
-        history.compact(new Command.Compact(load.base() + 1), first);
+        keyspaces.history().after(history.compact(new Command.Compact(load.base() + 1), first));
         leases.renewAll(now);
         table.update(finished(load, last));
         return DONE;

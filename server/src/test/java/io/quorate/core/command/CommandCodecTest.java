@@ -10,6 +10,8 @@ import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion.ApplyRules;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Members;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +132,20 @@ class CommandCodecTest {
                     load(new LoadStep.Finish(302)),
                     new Command.Compact(Long.MAX_VALUE),
                     new Command.CompactOlder(1),
+                    new Command.AlterKeyspace(
+                            2,
+                            new KeyspaceLimits.Alteration(
+                                    OptionalLong.of(1),
+                                    OptionalLong.empty(),
+                                    OptionalLong.empty(),
+                                    OptionalLong.of(0))),
+                    new Command.CreateRoutedKeyspace(
+                            new Command.CreateKeyspace(
+                                    "a",
+                                    Keyspace.Replication.CONSENSUS,
+                                    new KeyspaceLimits(1, 2, 3, Long.MAX_VALUE)),
+                            new Route.InGroup(EngineKind.RAFT, Members.NONE)
+                                    .withLoad(Optional.of(new Route.InitialLoad("file", 7)))),
                     new Command.CompactOlder(Long.MAX_VALUE),
                     new Command.CreateKeyspace(
                             "a", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE),

@@ -4,7 +4,10 @@ import static io.quorate.client.Bytes.utf8;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Credentials;
@@ -14,12 +17,18 @@ import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
 import io.quorate.client.RangeQuery;
+import io.quorate.client.TenantSettings;
+import io.quorate.deploy.etcd.EtcdClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.MaintenanceGrpc;
+import io.quorate.wire.KeyspaceFile;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -221,6 +231,111 @@ class KeyspaceRestoreIT {
         cluster.kvctl(0, "keyspace", "restore", SHOP, "--as", "part", "--max-value-bytes", "0");
 
         assertSameKeys("shop", "part");
+    }
+
+    @Test
+    void aRestoreThatDiedRightAfterTheCreationLeavesNoOpenKeyspace() throws IOException {
+        KeyspaceFile.Summary saved = check(Files.newInputStream(Path.of(SHOP)));
+        client.keyspaces()
+                .createLoading(
+                        "early",
+                        KeyspaceLimits.NONE,
+                        TenantSettings.DEFAULT,
+                        "file " + saved.hash(),
+                        saved.revision());
+        assertPrints(1, "loading", "put", "--keyspace", "early", "a", "1");
+
+        cluster.kvctl(0, "keyspace", "restore", SHOP, "--as", "early");
+
+        assertSameKeys("shop", "early");
+    }
+
+    private static KeyspaceFile.Summary check(InputStream file) throws IOException {
+        try (file) {
+            return new KeyspaceFile.Reader(file).check();
+        }
+    }
+
+    @Test
+    void aFullHistoryRaisesEtcdsAlarmUntilACompactionAndItsLimitIsSaved() {
+        assertPrints(
+                0,
+                "0 of 1024 bytes of history",
+                "keyspace",
+                "create",
+                "busy",
+                "--group",
+                "new",
+                "--max-history-bytes",
+                "1KiB");
+        try (var etcd = EtcdClient.in("busy", cluster.endpoints())) {
+            ByteString key = EtcdClient.bytes("k");
+            ByteString value = ByteString.copyFrom(new byte[1000]);
+            etcd.put(key, value);
+            assertEquals(List.of(), alarms(etcd));
+            long revision = etcd.put(key, value);
+
+            String refusal =
+                    assertThrows(RuntimeException.class, () -> etcd.put(key, key)).getMessage();
+            assertTrue(refusal.contains("database space exceeded"), refusal);
+            assertEquals(List.of("NOSPACE", "alarm:NOSPACE"), alarms(etcd));
+            assertPrints(1, "Run 'kvctl compact'", "put", "--keyspace", "busy", "k", "v");
+            assertPrints(
+                    0,
+                    "\"history_bytes\":1066,\"history_bytes_max\":1024",
+                    "keyspace",
+                    "describe",
+                    "busy",
+                    "-o",
+                    "json");
+
+            etcd.call(
+                    KVGrpc.getCompactMethod(),
+                    Etcd.CompactionRequest.newBuilder().setRevision(revision).build());
+            assertEquals(List.of(), alarms(etcd));
+            etcd.put(key, key);
+        }
+        assertPrints(
+                0,
+                "1033 of 2000 bytes of history",
+                "keyspace",
+                "alter",
+                "busy",
+                "--max-history-bytes",
+                "2000");
+        String file = FILES.resolve("busy.qs").toString();
+        cluster.kvctl(0, "keyspace", "save", "busy", file);
+        cluster.kvctl(0, "keyspace", "restore", file, "--as", "busy-2");
+        assertPrints(0, "0 of 2000 bytes of history", "keyspace", "describe", "busy-2");
+
+        assertPrints(
+                1,
+                "a group of its own",
+                "keyspace",
+                "alter",
+                "default",
+                "--max-history-bytes",
+                "1");
+        assertPrints(
+                2,
+                "without '--group new'",
+                "keyspace",
+                "create",
+                "odd",
+                "--max-history-bytes",
+                "1");
+    }
+
+    /** What etcd's Alarm lists, and then the errors in its Status. */
+    private static List<String> alarms(EtcdClient etcd) {
+        List<String> all = new ArrayList<>();
+        for (var alarm :
+                etcd.call(MaintenanceGrpc.getAlarmMethod(), Etcd.AlarmRequest.getDefaultInstance())
+                        .getAlarmsList()) all.add(alarm.getAlarm().name());
+        all.addAll(
+                etcd.call(MaintenanceGrpc.getStatusMethod(), Etcd.Empty.getDefaultInstance())
+                        .getErrorsList());
+        return all;
     }
 
     @Test

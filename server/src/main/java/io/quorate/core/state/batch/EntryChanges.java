@@ -46,6 +46,9 @@ public final class EntryChanges {
         /** Called when a key is put or deleted. */
         void changed(Change change);
 
+        /** Called when a change is also kept in the history. */
+        void addedToHistory(Change change);
+
         /** Called when a row of a deleted keyspace is purged. A purge creates no revision. */
         void dropped(Bytes row, VersionRow live);
     }
@@ -233,6 +236,7 @@ public final class EntryChanges {
             change.left().filter(VersionRow::isStub).ifPresent(stub -> writeValue(batch, stub));
             batchChanges.set(change.row(), change.left());
             listener.changed(change);
+            listener.addedToHistory(change);
         }
     }
 

@@ -51,6 +51,7 @@ import java.util.TreeMap;
  *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@code
  *       KeyspaceTable})
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
+ *   <li>{@code 'g' 'h'}: the size of a history that has a limit ({@code HistoryUsageTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
  *   <li>{@code 'g' 'l'}: the last load of the group's keyspace ({@code LoadTable})
  *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})

@@ -65,6 +65,10 @@ public final class InitialState {
         var version = new ClusterVersionTable(store, digest);
         version.raise(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS));
         version.write(batch);
+        var load = new LoadTable(store, digest);
+        location.initialLoad()
+                .ifPresent(its -> load.update(LoadProgress.atStart(its.source(), its.base())));
+        load.write(batch);
         digest.write(batch);
         return store.write(batch);
     }

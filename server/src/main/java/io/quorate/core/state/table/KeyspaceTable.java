@@ -49,6 +49,7 @@ public final class KeyspaceTable implements StateTable {
     private static final Bytes LAST_KEY = RowLayout.prefix(LETTER);
 
     private final IncrementalDigest digest;
+    private final HistoryUsageTable history;
     private final NavigableMap<Integer, Keyspace> keyspaces = new TreeMap<>();
     private final Map<String, Integer> names = new TreeMap<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
@@ -74,6 +75,7 @@ public final class KeyspaceTable implements StateTable {
 
     public KeyspaceTable(Store store, IncrementalDigest digest) {
         this.digest = digest;
+        this.history = new HistoryUsageTable(store, digest);
         this.keepsDeleted = InitialState.idBase(store) != 0;
         store.forEachMeta(
                 key(0),
@@ -120,6 +122,7 @@ public final class KeyspaceTable implements StateTable {
     public void begin() {
         changed.clear();
         changedNames.clear();
+        history.begin();
         pendingLast = last;
     }
 
@@ -136,6 +139,10 @@ public final class KeyspaceTable implements StateTable {
     /** Skips this many keyspace ids, so that they are never assigned. */
     public void skipNumbers(int count) {
         pendingLast = Math.min(pendingLast, Integer.MAX_VALUE - count) + count;
+    }
+
+    public HistoryUsageTable history() {
+        return history;
     }
 
     /** The keyspaces that the last batch deleted. */
@@ -243,6 +250,26 @@ public final class KeyspaceTable implements StateTable {
      */
     public Optional<Rejection> checkQuota(
             List<EntryChanges.Change> changes, IntFunction<Usage> reserved) {
+        Optional<Rejection> full = checkLiveQuota(changes, reserved);
+        return full.isPresent() ? full : checkHistoryQuota(changes);
+    }
+
+    /** Only a history that is full already refuses a put, so that a compaction lets any put in. */
+    private Optional<Rejection> checkHistoryQuota(List<EntryChanges.Change> changes) {
+        if (history.bytes() == 0) return Optional.empty();
+        for (EntryChanges.Change change : changes) {
+            if (change.left().isEmpty()) continue;
+            Keyspace keyspace = find(RowLayout.keyspace(change.row())).orElseThrow();
+            if (!history.hasReached(keyspace.limits())) continue;
+            var reached = new KeyspaceLimits(0, 0, 0, keyspace.limits().historyBytesMax());
+            return Optional.of(new Rejection.KeyspaceFull(keyspace.name(), reached));
+        }
+        return Optional.empty();
+    }
+
+    /** Like {@link #checkQuota}, for changes that leave no history. */
+    public Optional<Rejection> checkLiveQuota(
+            List<EntryChanges.Change> changes, IntFunction<Usage> reserved) {
         Map<Keyspace, Usage> growth = new LinkedHashMap<>();
         for (EntryChanges.Change change : changes) {
             Keyspace keyspace = find(RowLayout.keyspace(change.row())).orElseThrow();
@@ -261,15 +288,34 @@ public final class KeyspaceTable implements StateTable {
     }
 
     /**
-     * Whether a keyspace's quota has refused a write, and its size and limits are still the same.
+     * Whether a keyspace's history is at its limit, or its quota has refused a write and its size
+     * and limits are still the same.
      */
     public boolean isFull(int id) {
-        return live(id).filter(now -> now.equals(whenRefused.get(id))).isPresent();
+        return live(id).filter(
+                        now -> history.hasReached(now.limits()) || now.equals(whenRefused.get(id)))
+                .isPresent();
     }
 
     /** Updates a keyspace's usage for a change. */
     public void changed(EntryChanges.Change change) {
         grow(RowLayout.keyspace(change.row()), growth(change));
+    }
+
+    /** Counts a change toward its keyspace's limit on history. */
+    public void addedToHistory(EntryChanges.Change change) {
+        long bytes =
+                RowLayout.keyBytes(change.row())
+                        + change.live().map(VersionRow::valueBytes).orElse(0);
+        addedToHistory(
+                RowLayout.keyspace(change.row()), change.id().revision(), new Usage(1, bytes));
+    }
+
+    /**
+     * Counts the changes of a revision, given their number and the bytes of keys and old values.
+     */
+    public void addedToHistory(int keyspace, long revision, Usage ended) {
+        history.add(find(keyspace).orElseThrow().limits(), revision, ended);
     }
 
     /** Reduces a keyspace's usage by the total usage of a batch of removed keys. */
@@ -324,6 +370,7 @@ public final class KeyspaceTable implements StateTable {
 
     @Override
     public void write(StoreBatch batch) {
+        history.write(batch);
         changed.forEach(
                 (id, keyspace) -> digest.set(batch, key(id), keyspace.map(Keyspace::encode)));
         if (pendingLast != last) digest.put(batch, LAST_KEY, RowLayout.varint(pendingLast));
@@ -331,6 +378,7 @@ public final class KeyspaceTable implements StateTable {
 
     @Override
     public void commit() {
+        history.commit();
         List<Integer> gone = new ArrayList<>();
         changed.forEach(
                 (id, keyspace) -> {

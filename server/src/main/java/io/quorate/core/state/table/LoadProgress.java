@@ -15,6 +15,11 @@ import io.quorate.core.store.Varints;
  */
 public record LoadProgress(String source, long base, ChangeId last, boolean isFinished) {
 
+    /** A load that has just begun. */
+    public static LoadProgress atStart(String source, long base) {
+        return new LoadProgress(source, base, ChangeId.first(base), false);
+    }
+
     public LoadProgress after(ChangeId event) {
         return new LoadProgress(source, base, event, false);
     }

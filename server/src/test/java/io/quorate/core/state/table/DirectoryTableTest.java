@@ -95,6 +95,29 @@ final class DirectoryTableTest {
     }
 
     @Test
+    void everyReplicaOfAGroupThatBeginsWithALoadStartsLoading() {
+        var load = Optional.of(new Route.InitialLoad("file", 7));
+        List<NodeId> nodes = List.of(new NodeId("n1"));
+        apply(
+                new Command.CreateRoutedKeyspace(
+                        new Command.CreateKeyspace(
+                                "orders", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE),
+                        Route.InGroup.placedOn(EngineKind.RAFT, 1, nodes, List.of())
+                                .withLoad(load)
+                                .inEpoch(0)));
+        assertTrue(state.beginEpoch(7, Members.withoutAddresses(nodes, List.of())));
+        Store own = new MemoryStore();
+        assertTrue(InitialState.writeIfAbsent(own, state.directory().locations().getFirst(), 1));
+
+        var group = new KeyValueMachine(own);
+        assertEquals(Optional.of(LoadProgress.atStart("file", 7)), group.loading());
+        try (DigestScan scan = group.view().scan()) {
+            while (scan.readMore(Long.MAX_VALUE)) {}
+            assertEquals(group.digest(), scan.digest());
+        }
+    }
+
+    @Test
     void groupsDrawDifferentIdsThatJsonHoldsExactly() {
         create("orders");
         KeyspaceLocation home = state.directory().locations().getFirst();

@@ -3,11 +3,18 @@ package io.quorate.client;
 import java.util.Optional;
 
 /**
- * A keyspace, and how far its load is.
+ * A keyspace, the size of its history, and how far its load is.
  *
+ * @param historyBytes the bytes of history that count toward its limit; 0 without a limit
+ * @param historyBytesMax see {@link TenantSettings}; 0: no limit
  * @param loading empty unless the keyspace is loading
  */
-public record LoadState(Header header, Keyspace keyspace, Optional<Progress> loading)
+public record KeyspaceState(
+        Header header,
+        Keyspace keyspace,
+        long historyBytes,
+        long historyBytesMax,
+        Optional<Progress> loading)
         implements CallResult {
 
     /**
