@@ -249,6 +249,7 @@ final class RevisionImport {
         isFinishSent = false;
         KeyspaceState state = state();
         if (isLoading && state.loading().isEmpty()) return Optional.empty();
+        etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long reached =
                 state.loading()

@@ -10,8 +10,6 @@ import java.util.function.Function;
 /** Checks a step of a load before it is proposed. Reads rely on the numbers that it stores. */
 final class LoadLimits {
 
-    private static final String LEASE_IDS = "a lease's id is 1 to 2^63 - 1";
-
     private LoadLimits() {}
 
     /** Checks the load that a new group begins with, if it has one. */
@@ -57,7 +55,9 @@ final class LoadLimits {
         if (its.version() != 0 && !isOrdered)
             return Optional.of("a key needs 1 <= create revision <= mod revision <= base revision");
         if (!isFrom(0, its.version())) return Optional.of("a key's version is at most 2^60");
-        return its.lease() < 0 ? Optional.of(LEASE_IDS) : Limits.whyInvalid(key.key(), its.value());
+        return its.lease() < 0
+                ? invalidLease(its.lease())
+                : Limits.whyInvalid(key.key(), its.value());
     }
 
     private static Optional<String> whyInvalid(LoadStep.Event event, long base) {
@@ -66,7 +66,7 @@ final class LoadLimits {
         if (event.position() < 0 || event.position() == Integer.MAX_VALUE)
             return Optional.of("an event's position is less than 2^31 - 1");
         return event.lease() < 0
-                ? Optional.of(LEASE_IDS)
+                ? invalidLease(event.lease())
                 : Limits.whyInvalid(event.key(), event.value().orElse(Bytes.EMPTY));
     }
 
@@ -82,10 +82,14 @@ final class LoadLimits {
     }
 
     private static Optional<String> whyInvalid(LoadStep.SavedLease lease) {
-        if (lease.id() < 1) return Optional.of(LEASE_IDS);
+        if (lease.id() < 1) return invalidLease(lease.id());
         return unless(
                 lease.ttlNanos() > 0 && lease.ttlNanos() <= Limits.LEASE_TTL_NANOS_MAX,
                 "a loaded lease lives for 1 millisecond to 9000000000 seconds");
+    }
+
+    private static Optional<String> invalidLease(long id) {
+        return Optional.of("a lease's id is 1 to 2^63 - 1, and not " + id);
     }
 
     private static boolean isFrom(long lowest, long number) {

@@ -13,6 +13,7 @@ import io.quorate.etcd.Mvcc;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -135,17 +136,29 @@ public final class EtcdHistory implements AutoCloseable {
                 kv.getLease());
     }
 
+    /** Throws if etcd has a lease that Quorate cannot keep. */
+    public void checkLeases() {
+        checkIds(read(etcd::leases));
+    }
+
+    private static void checkIds(Collection<Long> leases) {
+        List<Long> negative = leases.stream().filter(id -> id < 0).sorted().toList();
+        if (negative.isEmpty()) return;
+        long id = negative.getFirst();
+        String others = negative.size() == 1 ? "" : " (and " + (negative.size() - 1) + " more)";
+        throw new MoveException(
+                Why.ETCD_REFUSED,
+                ("etcd's lease %s%s has a negative id, which Quorate cannot keep: give its keys another lease"
+                                + " and run 'etcdctl lease revoke -- %s', or import without --keep-revisions")
+                        .formatted(id, others, Long.toString(id, 16)));
+    }
+
     /** All leases by id, with their granted times. */
     public Map<Long, Duration> leases() {
         var granted =
                 new TreeMap<>(read(() -> ConcurrentCalls.call(etcd.leases(), etcd::grantedTtl)));
         granted.values().removeIf(ttl -> !ttl.isPositive());
-        if (!granted.isEmpty() && granted.firstKey() < 0)
-            throw new MoveException(
-                    Why.ETCD_REFUSED,
-                    "etcd's lease "
-                            + granted.firstKey()
-                            + " has a negative id, which Quorate cannot keep: revoke it");
+        checkIds(granted.keySet());
         return granted;
     }
 

@@ -16,8 +16,10 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
+import io.quorate.client.NotDoneException;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.TenantSettings;
+import io.quorate.client.core.Reason;
 import io.quorate.deploy.etcd.EtcdClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
@@ -142,12 +144,7 @@ class KeyspaceRestoreIT {
         Path password = Files.writeString(FILES.resolve("password"), "a-long-password");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
         client.auth().enable(Files.readString(password));
-        try (KvClient root =
-                TestCertificates.clientBuilder()
-                        .endpoints(List.of(cluster.endpoints()))
-                        .options(client.options())
-                        .credentials(Credentials.passwordFile("root", password))
-                        .build()) {
+        try (KvClient root = signedIn("root", password)) {
             root.users().revokeRole("anonymous", "unrestricted");
             root.users().add("ada", Files.readString(password), List.of());
             try {
@@ -176,11 +173,53 @@ class KeyspaceRestoreIT {
                         "ada",
                         "--password-file",
                         password.toString());
+                anOwnerInGroupOneCannotSkipItsRevisions(root, password);
             } finally {
                 root.users().delete("ada");
                 root.auth().disable();
             }
         }
+    }
+
+    private static void anOwnerInGroupOneCannotSkipItsRevisions(KvClient root, Path password) {
+        root.keyspaces().create("shared", KeyspaceLimits.NONE);
+        root.users().setHome("ada", "shared");
+        try (KvClient ada = signedIn("ada", password)) {
+            KvClient home = ada.keyspace("shared");
+            long revision = home.put(utf8("k"), utf8("v")).header().revision();
+            assertEquals(
+                    Reason.PERMISSION_DENIED,
+                    assertThrows(NotDoneException.class, () -> home.history().skipTo(1 << 20))
+                            .reason());
+            assertEquals(revision, root.get(utf8("k")).header().revision());
+        }
+    }
+
+    private static KvClient signedIn(String user, Path password) {
+        return TestCertificates.clientBuilder()
+                .endpoints(List.of(cluster.endpoints()))
+                .options(client.options())
+                .credentials(Credentials.passwordFile(user, password))
+                .build();
+    }
+
+    /** The keys are more than the connection buffers, so the member waits for the reader. */
+    @Test
+    void etcdsSnapshotHasALeaseThatEndsWhileItsKeysAreRead() throws Exception {
+        client.keyspaces().createInNewGroup("slow", KeyspaceLimits.NONE);
+        KvClient slow = client.keyspace("slow");
+        long lease = slow.leases().grant(HOUR).lease();
+        for (int i = 0; i < 24; i++) slow.put(utf8("k" + i), Bytes.wrap(new byte[1 << 20]));
+        slow.put(utf8("leased"), Bytes.EMPTY, lease);
+        var file = ByteString.newOutput();
+        try (var etcd = EtcdClient.in("slow", cluster.endpoints())) {
+            var snapshot = etcd.snapshot();
+            while (file.size() < 1 << 20) snapshot.read().getBlob().writeTo(file);
+            slow.leases().revoke(lease);
+            while (snapshot.hasNext()) snapshot.read().getBlob().writeTo(file);
+        }
+        KeyspaceFile.Summary saved = check(file.toByteString().newInput());
+        assertEquals(List.of(25L, 1L), List.of(saved.keys(), saved.leases()));
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
 import io.quorate.wire.KeyspaceHeader;
 
@@ -72,6 +73,14 @@ public final class EtcdClient implements AutoCloseable {
 
     public <Q, A> BlockingClientCall<Q, A> stream(MethodDescriptor<Q, A> method) {
         return ClientCalls.blockingBidiStreamingCall(channel, method, options());
+    }
+
+    public BlockingClientCall<?, Etcd.SnapshotResponse> snapshot() {
+        return ClientCalls.blockingV2ServerStreamingCall(
+                channel,
+                MaintenanceGrpc.getSnapshotMethod(),
+                options(),
+                Etcd.Empty.getDefaultInstance());
     }
 
     /** Returns the revision. */

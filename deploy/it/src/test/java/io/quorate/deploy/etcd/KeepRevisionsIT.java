@@ -20,6 +20,7 @@ import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KeyspaceLoader;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.TenantSettings;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.BackgroundKvctl;
 import io.quorate.deploy.harness.Distribution;
@@ -250,6 +251,54 @@ class KeepRevisionsIT {
     }
 
     @Test
+    void aNegativeLeaseIsRefusedBeforeTheLoadAndNoLongerOnceItIsRevoked() {
+        putWithLease("k", grant(-26, 900));
+        try {
+            assertPrints(
+                    1,
+                    "etcd's lease -26 has a negative id, which Quorate cannot keep: give its keys another lease and run 'etcdctl lease revoke -- -1a'",
+                    command(keyspace));
+            assertEquals(Optional.empty(), client.keyspaces().state(keyspace).loading());
+            source.put(bytes("k"), ALL);
+        } finally {
+            source.call(
+                    LeaseGrpc.getLeaseRevokeMethod(),
+                    Etcd.LeaseRevokeRequest.newBuilder().setID(-26).build());
+        }
+        assertPrints(0, "and not -26", command(keyspace));
+        assertSameKeys();
+    }
+
+    @Test
+    void aFollowerOutlivesAMoveOfTheOnlyReplica() throws Exception {
+        client.keyspaces().delete(keyspace);
+        client.keyspaces()
+                .createLoading(
+                        keyspace,
+                        KeyspaceLimits.NONE,
+                        TenantSettings.DEFAULT.withCopies(1),
+                        sourceName(),
+                        base);
+        try (var follower =
+                new BackgroundKvctl(cluster.endpoints(), command(keyspace, "--follow"))) {
+            follower.awaitPrinted("at revision " + source.put(bytes("a"), ALL) + ", 0 behind");
+            String from = client.keyspaces().state(keyspace).header().node();
+            String to = from.equals("n1") ? "n2" : "n1";
+
+            var writes = CompletableFuture.runAsync(() -> source.putMany("k", 2000, 100));
+            cluster.kvctl(0, "group", "move", "--wait", keyspace, from, to);
+            writes.join();
+
+            follower.awaitPrinted("at revision " + source.put(bytes("b"), ALL) + ", 0 behind");
+            assertEquals(to, client.keyspaces().state(keyspace).header().node());
+            cluster.kvctl(0, command(keyspace));
+            follower.awaitEnd().expect(0);
+        }
+        assertSameKeys();
+        assertEquals(events(source, base + 1, revision()), events(target, base + 1, revision()));
+    }
+
+    @Test
     void aKeyspaceThatIsTooSmallStaysLoadingUntilItHasRoom() {
         source.putMany("k", 3, 0);
         client.keyspaces().alter(keyspace, KeyspaceLimits.NONE.withKeysMax(2));
@@ -317,11 +366,14 @@ class KeepRevisionsIT {
         assertTrue((result.text() + result.err()).contains(words), result::toString);
     }
 
+    private static String sourceName() {
+        return "etcd " + Long.toHexString(all(source).getHeader().getClusterId());
+    }
+
     /** Begins the load as kvctl would. */
     private KeyspaceLoader begin() {
-        String name = "etcd " + Long.toHexString(all(source).getHeader().getClusterId());
         return client.keyspaces()
-                .beginLoad(client.keyspaces().describe(keyspace).keyspace(), name, base);
+                .beginLoad(client.keyspaces().describe(keyspace).keyspace(), sourceName(), base);
     }
 
     private void loadWrongKeyAt(long revision) {
