@@ -9,7 +9,11 @@ import io.quorate.v1.LoadRequest;
 import io.quorate.v1.LoadResponse;
 import io.quorate.v1.LoadingGrpc;
 import io.quorate.v1.SavedLease;
+import io.quorate.wire.KeyspaceFile;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,6 +97,26 @@ public final class KeyspaceLoader {
         Comparison result = differences(keys, batch::add);
         batch.flush();
         return result;
+    }
+
+    /**
+     * Like {@link #merge} and {@link #leases}, from a file of {@link Keyspaces#save}. The stream is
+     * not closed.
+     *
+     * @param afterKey runs for each key that is read
+     * @return the file's SHA-256, in hex
+     * @throws IOException also if the file is damaged, which may show only after keys were stored
+     */
+    public String mergeFile(InputStream file, Runnable afterKey) throws IOException {
+        var reader = new KeyspaceFile.Reader(file);
+        var keys = new FileKeys(reader, afterKey);
+        try {
+            merge(keys);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+        leases(keys.leases());
+        return reader.check().hash();
     }
 
     /**

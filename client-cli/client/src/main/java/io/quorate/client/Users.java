@@ -34,8 +34,13 @@ public final class Users {
     public record Listing(Header header, List<User> users, List<String> revokedCertificates)
             implements CallResult {}
 
-    /** The home keyspaces by their users' names. One that was deleted is the empty text. */
-    public record Homes(Header header, Map<String, String> byUser) implements CallResult {}
+    /** All users, and the home keyspaces by their users' names. A deleted one is the empty text. */
+    public record Homes(Listing listing, Map<String, String> byUser) implements CallResult {
+        @Override
+        public Header header() {
+            return listing.header();
+        }
+    }
 
     /** A new API key, for {@link Credentials#apiKey}. The cluster never shows the secret again. */
     public record NewKey(AccountsResult change, String secret) implements CallResult {
@@ -74,13 +79,14 @@ public final class Users {
     /** Lists all users. */
     public Listing list() {
         return calls.read(
-                UsersGrpc.getListMethod(),
-                ListUsersRequest.getDefaultInstance(),
-                response ->
-                        new Listing(
-                                Wire.header(response.getHeader()),
-                                response.getUsersList().stream().map(Users::user).toList(),
-                                List.copyOf(response.getRevokedCertificatesList())));
+                UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance(), Users::listing);
+    }
+
+    private static Listing listing(ListUsersResponse response) {
+        return new Listing(
+                Wire.header(response.getHeader()),
+                response.getUsersList().stream().map(Users::user).toList(),
+                List.copyOf(response.getRevokedCertificatesList()));
     }
 
     /**
@@ -121,7 +127,7 @@ public final class Users {
         return calls.change(UsersGrpc.getSetHomeMethod(), request.build());
     }
 
-    /** Lists the users that have a home. */
+    /** Like {@link #list}, with the homes of the users that have one. */
     public Homes homes() {
         return calls.read(
                 UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance(), Users::homes);
@@ -132,7 +138,7 @@ public final class Users {
         for (UserDescription user : response.getUsersList()) {
             if (user.hasHome()) byUser.put(user.getName(), user.getHome());
         }
-        return new Homes(Wire.header(response.getHeader()), Collections.unmodifiableMap(byUser));
+        return new Homes(listing(response), Collections.unmodifiableMap(byUser));
     }
 
     /**

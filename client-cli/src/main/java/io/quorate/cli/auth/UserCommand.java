@@ -108,8 +108,9 @@ public final class UserCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            Users.Listing all = client.users().list();
-            Map<String, String> homes = client.users().homes().byUser();
+            Users.Homes listed = client.users().homes();
+            Users.Listing all = listed.listing();
+            Map<String, String> homes = listed.byUser();
             if (wantsJson()) return printJson(json -> fields(json, all, homes));
             var table = new Table("USER", "ROLES", "PASSWORD", "KEYS");
             for (Users.User user : all.users()) {

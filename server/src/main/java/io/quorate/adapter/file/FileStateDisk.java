@@ -46,10 +46,15 @@ public record FileStateDisk(Path path, Disk root) implements StateDisk {
 
     @Override
     public void deleteDirectory(String name) throws IOException {
-        Path directory = path.resolve(name);
+        deleteTree(path.resolve(name));
+    }
+
+    /** Deletes a directory with all that it holds, if it exists. */
+    public static void deleteTree(Path directory) throws IOException {
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) return;
         try (Stream<Path> found = Files.walk(directory)) {
-            for (Path one : found.sorted(Comparator.reverseOrder()).toList()) Files.delete(one);
+            for (Path one : found.sorted(Comparator.reverseOrder()).toList())
+                Files.deleteIfExists(one);
         }
     }
 }

@@ -24,10 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Writes one keyspace of a whole backup to a file of its own, for {@code kvd extract-keyspace}. It
@@ -72,9 +70,8 @@ public final class KeyspaceExtractor {
     }
 
     private static void remove(Path directory) {
-        try (Stream<Path> found = Files.walk(directory)) {
-            for (Path one : found.sorted(Comparator.reverseOrder()).toList())
-                Files.deleteIfExists(one);
+        try {
+            FileStateDisk.deleteTree(directory);
         } catch (IOException | UncheckedIOException failed) {
             LoggerFactory.getLogger(KeyspaceExtractor.class)
                     .warn("cannot remove {}: {}", directory, failed.toString());

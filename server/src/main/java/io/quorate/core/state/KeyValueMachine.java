@@ -16,7 +16,6 @@ import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
@@ -193,7 +192,15 @@ public final class KeyValueMachine {
                 new CommandExecutor(store::view, entryChanges, leases, keyspaces, txns, load);
         this.loader =
                 new KeyspaceLoader(
-                        store, load, entryChanges, pending, keyspaces, leases, history, txns);
+                        store,
+                        load,
+                        entryChanges,
+                        pending,
+                        keyspaces,
+                        leases,
+                        history,
+                        txns,
+                        this::loadFinished);
         this.twoPhaseCommit = new TwoPhaseCommit(txns, executor, authorizer, accounts, clients);
         this.counts = new RangeCounts();
         this.ofDeletions =
@@ -523,7 +530,7 @@ public final class KeyValueMachine {
             case Command.CompactOlder older ->
                     keyspaces.history().after(history.compact(older, now, pending.revision()));
             case Command.SkipRevisions(long revision) -> skipTo(revision);
-            case Command.Load step -> load(step, now);
+            case Command.Load step -> loader.apply(step, now, batch);
             case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
@@ -571,12 +578,10 @@ public final class KeyValueMachine {
         return load.isLoading() ? pending.revision() : pending.advance();
     }
 
-    private Outcome load(Command.Load command, long now) {
-        if (command.step() instanceof LoadStep.Finish) {
-            hasSkipped = true;
-            counts = new RangeCounts();
-        }
-        return loader.apply(command, now, batch);
+    /** Drops what is cached of the keys' counts and the revisions' jumps, which a load changes. */
+    private void loadFinished() {
+        hasSkipped = true;
+        counts = new RangeCounts();
     }
 
     /**

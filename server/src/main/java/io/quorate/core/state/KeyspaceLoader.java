@@ -46,7 +46,8 @@ record KeyspaceLoader(
         KeyspaceTable keyspaces,
         LeaseTable leases,
         CompactionTable history,
-        TxnTable txns) {
+        TxnTable txns,
+        Runnable onFinish) {
 
     /**
      * A finished load skips this many revisions, times the number of its group's range of ids. The
@@ -197,6 +198,7 @@ record KeyspaceLoader(
         keyspaces.history().after(history.compact(new Command.Compact(load.base() + 1), first));
         leases.renewAll(now);
         table.update(finished(load, last));
+        onFinish.run();
         return DONE;
     }
 

@@ -83,14 +83,19 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return key.isEmpty() ? UNBOUNDED : ByteString.copyFrom(key.toArray());
     }
 
-    /** The keys of a response with their values and leases, but without their revisions. */
+    /** The keys of a response with their values, leases and revisions. */
     static List<KeyValue> kvs(RangeResponse response) {
         return response.getKvsList().stream().map(EtcdClient::keyValue).toList();
     }
 
-    private static KeyValue keyValue(Mvcc.KeyValue kv) {
-        Bytes key = Bytes.wrap(kv.getKey().toByteArray());
-        return new KeyValue(key, Bytes.wrap(kv.getValue().toByteArray()), 0, 0, 0, kv.getLease());
+    static KeyValue keyValue(Mvcc.KeyValue kv) {
+        return new KeyValue(
+                Bytes.wrap(kv.getKey().toByteArray()),
+                Bytes.wrap(kv.getValue().toByteArray()),
+                kv.getCreateRevision(),
+                kv.getModRevision(),
+                kv.getVersion(),
+                kv.getLease());
     }
 
     @Override

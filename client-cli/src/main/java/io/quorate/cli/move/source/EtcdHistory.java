@@ -105,6 +105,7 @@ public final class EtcdHistory implements AutoCloseable {
         return new Iterator<>() {
             private RangeResponse page = pageFrom(Bytes.EMPTY);
             private int next;
+            private Bytes last = Bytes.EMPTY;
 
             private RangeResponse pageFrom(Bytes start) {
                 return read(() -> pages.page(start, Bytes.EMPTY, revision));
@@ -113,7 +114,7 @@ public final class EtcdHistory implements AutoCloseable {
             @Override
             public boolean hasNext() {
                 if (next == page.getKvsCount() && page.getMore()) {
-                    page = pageFrom(EtcdSource.successor(keyValue(page.getKvs(next - 1)).key()));
+                    page = pageFrom(EtcdSource.successor(last));
                     next = 0;
                 }
                 return next < page.getKvsCount();
@@ -121,19 +122,11 @@ public final class EtcdHistory implements AutoCloseable {
 
             @Override
             public KeyValue next() {
-                return keyValue(page.getKvs(next++));
+                KeyValue kv = EtcdClient.keyValue(page.getKvs(next++));
+                last = kv.key();
+                return kv;
             }
         };
-    }
-
-    private static KeyValue keyValue(Mvcc.KeyValue kv) {
-        return new KeyValue(
-                Bytes.wrap(kv.getKey().toByteArray()),
-                Bytes.wrap(kv.getValue().toByteArray()),
-                kv.getCreateRevision(),
-                kv.getModRevision(),
-                kv.getVersion(),
-                kv.getLease());
     }
 
     /** Throws if etcd has a lease that Quorate cannot keep. */
@@ -190,7 +183,7 @@ public final class EtcdHistory implements AutoCloseable {
                 checkGoesOn(response);
                 for (Mvcc.Event event : response.getEventsList()) {
                     // The key of a delete has version 0.
-                    KeyValue kv = keyValue(event.getKv());
+                    KeyValue kv = EtcdClient.keyValue(event.getKv());
                     position = kv.modRevision() == revision ? position + 1 : 0;
                     revision = kv.modRevision();
                     events.add(new Event(kv, position));

@@ -1,0 +1,53 @@
+package io.quorate.client;
+
+import io.quorate.v1.SavedLease;
+import io.quorate.wire.KeyspaceFile;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+
+/** The keys of a keyspace's file. It collects the leases that it passes. */
+final class FileKeys implements Iterator<KeyValue> {
+
+    private final KeyspaceFile.Reader reader;
+    private final Runnable afterKey;
+    private final Map<Long, Duration> leases = new HashMap<>();
+    private Iterator<io.quorate.v1.KeyValue> page = Collections.emptyIterator();
+
+    FileKeys(KeyspaceFile.Reader reader, Runnable afterKey) {
+        this.reader = reader;
+        this.afterKey = afterKey;
+    }
+
+    Map<Long, Duration> leases() {
+        return leases;
+    }
+
+    @Override
+    public boolean hasNext() {
+        try {
+            while (!page.hasNext()) {
+                Optional<KeyspaceFile.Page> next = reader.next();
+                if (next.isEmpty()) return false;
+                for (SavedLease lease : next.get().leases())
+                    leases.put(lease.getId(), Duration.ofMillis(lease.getTtlMs()));
+                page = next.get().keys().iterator();
+            }
+            return true;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @Override
+    public KeyValue next() {
+        afterKey.run();
+        return Wire.keyValue(page.next());
+    }
+}
