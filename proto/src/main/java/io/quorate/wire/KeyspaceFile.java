@@ -291,6 +291,8 @@ public final class KeyspaceFile {
                         + " --from-etcd";
             }
             if (first[0] == '{') return "it looks like an export, which kvctl import reads";
+            if (first.length > 1 && first[0] == 0x1F && first[1] == (byte) 0x8B)
+                return "it is compressed: unpack it with gunzip";
             return "it is not a file of kvctl keyspace save";
         }
     }

@@ -68,7 +68,7 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
         var ring = new RingAlteration(number(copies), number(r), number(w), replicas);
         if (ring.equals(RingAlteration.NONE))
             rejectOptions("without --copies, --r, --w or --replicas", "--wait");
-        else rejectOptions("in a quorum keyspace", "--max-history-bytes");
+        else rejectOptions("with --copies, --r, --w or --replicas", "--max-history-bytes");
         Optional<Long> history = options.historyBytesMax();
         if (history.isPresent())
             return KeyspaceFormatter.print(

@@ -22,6 +22,7 @@ enum UnsupportedFormat {
             "QUORATES",
             "a backup of Quorate. Start a cluster with 'kvd --restore-from', and run 'kvctl"
                     + " export' there"),
+    QUORATE_KEYSPACE("QUORATEK", "a saved keyspace. Run 'kvctl keyspace restore'"),
     WORKBOOK(
             "PK\\x03\\x04|\\xD0\\xCF\\x11\\xE0",
             "a workbook or a zip file. Save the sheet as CSV in UTF-8, or unpack the file");

@@ -133,6 +133,7 @@ final class DumpFileTest {
         assertRefused("consul kv export", gzip("meta.json\0\0\0".getBytes(UTF_8)));
         assertRefused("consul kv export", "[{'LockIndex':0,'Key':'a','Flags':0,'Value':null}]");
         assertRefused("--restore-from", "QUORATES");
+        assertRefused("kvctl keyspace restore", "QUORATEK");
         assertRefused("CSV", "PK\3\4");
     }
 

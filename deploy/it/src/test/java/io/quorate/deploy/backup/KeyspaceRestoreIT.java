@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 
 /** Saves one keyspace, and restores it into the running cluster. */
 @Timeout(300)
@@ -402,6 +403,10 @@ class KeyspaceRestoreIT {
         Files.write(bad, bytes);
         assertPrints(1, "it is damaged", "keyspace", "restore", bad.toString(), "--as", "bad");
         assertPrints(1, "it is damaged", "snapshot", "status", bad.toString());
+        try (var gzip = new GZIPOutputStream(Files.newOutputStream(bad))) {
+            gzip.write(bytes);
+        }
+        assertPrints(1, "unpack it with gunzip", "keyspace", "restore", bad.toString());
         assertFalse(cluster.kvctl(0, "keyspace", "list").text().contains("bad"));
     }
 
