@@ -305,7 +305,7 @@ public final class KeyspaceTable implements StateTable {
     /** Counts a change toward its keyspace's limit on history. */
     public void addedToHistory(EntryChanges.Change change) {
         long bytes =
-                RowLayout.keyBytes(change.row())
+                (long) RowLayout.keyBytes(change.row())
                         + change.live().map(VersionRow::valueBytes).orElse(0);
         addedToHistory(
                 RowLayout.keyspace(change.row()), change.id().revision(), new Usage(1, bytes));
