@@ -33,17 +33,22 @@ public record NodeId(String name) implements Comparable<NodeId> {
         int sign = name.indexOf(NUMBER_SIGN);
         if (sign < 0) return isValid(name);
         String number = name.substring(sign + 1);
+        for (int i = 0; i < number.length(); i++) {
+            if (number.charAt(i) < '0' || number.charAt(i) > '9') return false;
+        }
         return isValid(name.substring(0, sign))
                 && !number.isEmpty()
                 && number.length() <= NUMBER_DIGITS_MAX
-                && number.charAt(0) != '0'
-                && number.chars().allMatch(digit -> digit >= '0' && digit <= '9');
+                && number.charAt(0) != '0';
     }
 
     /** Whether a text is the id of a node. */
     public static boolean isValid(String name) {
         if (name.isEmpty() || name.length() > CHARACTERS_MAX) return false;
-        return name.chars().allMatch(NodeId::isAllowed);
+        for (int i = 0; i < name.length(); i++) {
+            if (!isAllowed(name.charAt(i))) return false;
+        }
+        return true;
     }
 
     private static boolean isAllowed(int c) {
@@ -79,7 +84,7 @@ public record NodeId(String name) implements Comparable<NodeId> {
 
     @Override
     public int compareTo(NodeId other) {
-        return name.compareTo(other.name);
+        return this == other ? 0 : name.compareTo(other.name);
     }
 
     @Override

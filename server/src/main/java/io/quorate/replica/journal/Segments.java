@@ -107,7 +107,9 @@ final class Segments {
     }
 
     long bytes() {
-        return open.stream().mapToLong(segment -> segment.bytes).sum();
+        long bytes = 0;
+        for (Segment segment : open) bytes += segment.bytes;
+        return bytes;
     }
 
     void close() throws IOException {

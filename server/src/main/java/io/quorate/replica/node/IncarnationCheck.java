@@ -1,9 +1,11 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Checks that a connecting node still has its known incarnation (data directory id). */
 public final class IncarnationCheck {
@@ -29,11 +31,11 @@ public final class IncarnationCheck {
      */
     public static Optional<Long> conflictingIncarnation(
             Members members, NodeId node, long incarnation, PeerIncarnations known) {
-        Optional<Long> conflict = conflictInLog(members, node, incarnation);
-        if (conflict.isPresent()) return conflict;
+        Optional<Long> logged = logged(members, node);
+        if (logged.isPresent() && logged.get() != incarnation) return logged;
         // Also store the incarnation outside the log, because its log entry may yet be truncated.
         Optional<Long> registered = known.register(node, incarnation);
-        return logged(members, node).isPresent() ? Optional.empty() : registered;
+        return logged.isPresent() ? Optional.empty() : registered;
     }
 
     /**
@@ -45,6 +47,9 @@ public final class IncarnationCheck {
     }
 
     private static Optional<Long> logged(Members members, NodeId node) {
-        return members.find(node).flatMap(it -> it.incarnation().stream().boxed().findAny());
+        return members.find(node)
+                .map(Member::incarnation)
+                .filter(OptionalLong::isPresent)
+                .map(OptionalLong::getAsLong);
     }
 }

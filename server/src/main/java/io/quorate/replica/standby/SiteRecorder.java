@@ -6,6 +6,7 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
 import io.quorate.core.placement.Sites;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.WriteCallback;
@@ -32,9 +33,11 @@ final class SiteRecorder {
     boolean areSitesUsed() {
         if (!context.sites().equals(Sites.NONE)) return true;
         if (context.first().state().clusterVersion() < ClusterVersion.WITH_SITES) return false;
-        return context.members().ids().stream()
-                .flatMap(member -> context.siteOf(member).stream())
-                .anyMatch(site -> !site.equals(Sites.DEFAULT));
+        for (Member member : context.members().members()) {
+            if (!context.siteOf(member.id()).orElse(Sites.DEFAULT).equals(Sites.DEFAULT))
+                return true;
+        }
+        return false;
     }
 
     /** Proposes the next change of the site assignments, if this node leads and one is due. */

@@ -22,10 +22,10 @@ import io.quorate.simulation.world.RollingUpgrade;
 import io.quorate.simulation.world.Situation;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -43,8 +43,8 @@ public final class Invariants {
     private final List<? extends ObservedNode> nodes;
     private final TreeMap<Long, NodeId> leaders = new TreeMap<>();
 
-    /** The index of each host's latest replica, if that is not the host's own index. */
-    private final Map<Integer, Integer> numbered = new TreeMap<>();
+    /** The index of each host's latest replica. At first that is the host's own index. */
+    private final int[] replicas;
 
     /** The highest term of an entry that any node has applied. */
     private long appliedTerm;
@@ -73,6 +73,7 @@ public final class Invariants {
                     case PAXOS -> new PaxosInvariants(ids, first, counts);
                 };
         nodes = protocol.nodes();
+        replicas = IntStream.range(0, ids.size()).toArray();
     }
 
     public EngineKind kind() {
@@ -98,12 +99,12 @@ public final class Invariants {
                 id);
         if (nodes.get(replicaOn(host)).term > 0) counts.hit(Situation.GROUP_RETURNED_TO_A_NODE);
         ended(host);
-        numbered.put(host, nodes.size());
+        replicas[host] = nodes.size();
         protocol.add(id);
     }
 
     private int replicaOn(int host) {
-        return numbered.getOrDefault(host, host);
+        return replicas[host];
     }
 
     /** A message leaves. */

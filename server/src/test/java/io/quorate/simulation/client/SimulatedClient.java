@@ -7,8 +7,10 @@ import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.World;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -21,6 +23,7 @@ public final class SimulatedClient {
     private final int number;
     private final Routing routing;
     private final List<ClientLink> links = new ArrayList<>();
+    private final Map<String, ClientLink> linksByAddress = new LinkedHashMap<>();
     private final Set<SimulatedCall<?>> waiting = new LinkedHashSet<>();
 
     /**
@@ -38,6 +41,8 @@ public final class SimulatedClient {
         }
         routing = new Routing(addresses, random.split());
         for (SimulatedHost host : all) links.add(new ClientLink(host, world, random.split()));
+        for (ClientLink link : links)
+            linksByAddress.put(WireFailures.address(link.host().id()), link);
     }
 
     /** Somebody tells the client of a new node. */
@@ -62,9 +67,8 @@ public final class SimulatedClient {
     }
 
     ClientLink link(Endpoint endpoint) {
-        for (ClientLink link : links) {
-            if (WireFailures.address(link.host().id()).equals(endpoint.address())) return link;
-        }
+        ClientLink link = linksByAddress.get(endpoint.address());
+        if (link != null) return link;
         throw new AssertionError("nobody is at " + endpoint);
     }
 

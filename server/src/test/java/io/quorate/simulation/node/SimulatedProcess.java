@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -50,7 +51,7 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
     private final SimulatedTimer timer;
     private final SimulatedHandshake entrance;
 
-    private final Map<NodeId, List<GroupMessage>> outgoing = new TreeMap<>();
+    private final SortedMap<NodeId, List<GroupMessage>> outgoing = new TreeMap<>();
     private boolean isPassComing;
     private long dueNanos = Long.MAX_VALUE;
     private long busyUntilNanos;
@@ -286,11 +287,10 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
 
     @Override
     public void flush() {
-        for (Map.Entry<NodeId, List<GroupMessage>> peer : outgoing.entrySet()) {
-            if (peer.getValue().isEmpty()) continue;
+        while (!outgoing.isEmpty()) {
             host.crashPoint();
+            Map.Entry<NodeId, List<GroupMessage>> peer = outgoing.pollFirstEntry();
             host.send(peer.getKey(), peer.getValue());
-            peer.setValue(new ArrayList<>());
         }
     }
 }

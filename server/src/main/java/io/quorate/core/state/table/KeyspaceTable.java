@@ -353,7 +353,7 @@ public final class KeyspaceTable implements StateTable {
      * current batch so far. It is the same on every replica, however the log entries are batched.
      */
     public OptionalInt nextDeleted() {
-        if (keepsDeleted) return OptionalInt.empty();
+        if (keepsDeleted || (deleted.isEmpty() && changed.isEmpty())) return OptionalInt.empty();
         IntStream before = deleted.stream().mapToInt(id -> id).filter(id -> find(id).isPresent());
         IntStream inBatch =
                 changed.values().stream()
