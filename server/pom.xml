@@ -16,7 +16,8 @@
     <!-- The simulator and the random tests run long enough to gain from the optimising compiler. -->
     <jit.level>4</jit.level>
     <!-- With its usual inlining, that compiler spends more than a minute on the simulator. -->
-    <jit.options>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.options>
+    <jit.inlining>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.inlining>
+    <jit.options>${jit.inlining}</jit.options>
   </properties>
 
   <dependencies>
@@ -145,6 +146,20 @@
   </build>
 
   <profiles>
+    <!-- The simulations alone. Their many threads would leave the compiler too little of a core, and
+         run slow code for minutes. They have no deadlines, so with -Xbatch they wait for it. -->
+    <profile>
+      <id>simulations</id>
+      <activation>
+        <property>
+          <name>unit.tags</name>
+          <value>simulation</value>
+        </property>
+      </activation>
+      <properties>
+        <jit.options>${jit.inlining} -Xbatch -Xmn600m -XX:+UseCompactObjectHeaders</jit.options>
+      </properties>
+    </profile>
     <!-- One class at a time: the unit tests, both simulators, and all planted bugs. -->
     <profile>
       <id>nightly</id>
