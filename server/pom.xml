@@ -166,6 +166,8 @@
       <properties>
         <unit.threads>1</unit.threads>
         <jit.level>4</jit.level>
+        <!-- From about 500 seeds on, the usual inlining wins back its time. -->
+        <jit.options></jit.options>
       </properties>
       <build>
         <plugins>

@@ -85,13 +85,16 @@ public record Members(
         require(writeQuorum >= 0 && writeQuorum <= MEMBERS_MAX, "no such write quorum");
         for (int i = 1; i < members.size(); i++) {
             boolean ascends = members.get(i - 1).id().compareTo(members.get(i).id()) < 0;
-            require(ascends, "members are not ascending: %s", members);
+            if (!ascends)
+                throw new IllegalArgumentException("members are not ascending: " + members);
         }
         require(new TreeSet<>(removed).size() == removed.size(), "an id was removed twice");
         for (Member member : members) {
-            require(!removed.contains(member.id()), "%s was removed", member.id());
-            boolean isSettled = phase != Phase.SETTLED || member.now() == member.next();
-            require(isSettled, "%s changes, but no change is under way", member.id());
+            if (removed.contains(member.id()))
+                throw new IllegalArgumentException(member.id() + " was removed");
+            if (phase == Phase.SETTLED && member.now() != member.next())
+                throw new IllegalArgumentException(
+                        member.id() + " changes, but no change is under way");
         }
         boolean hasVoters =
                 members.stream().anyMatch(member -> member.now() == Suffrage.VOTER)
@@ -104,8 +107,8 @@ public record Members(
         this(phase, members, removed, MAJORITY, 0, 0);
     }
 
-    private static void require(boolean holds, String rule, Object... values) {
-        if (!holds) throw new IllegalArgumentException(rule.formatted(values));
+    private static void require(boolean holds, String rule) {
+        if (!holds) throw new IllegalArgumentException(rule);
     }
 
     /** The first membership of a group: these voters, with their addresses. */
