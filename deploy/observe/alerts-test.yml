@@ -1155,3 +1155,35 @@ tests:
       - expr: 'ALERTS{alertname="QuorateMemberFenced", alertstate="firing"}'
         eval_time: 5m
         exp_samples: []
+  - name: QuorateKeyspaceNearQuota is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_keyspace_bytes{job="quorate", instance="n1", keyspace="shop"}'
+        values: "5000+0x10"
+      - series: 'quorate_keyspace_bytes_quota{job="quorate", instance="n1", keyspace="shop"}'
+        values: "0+0x10"
+      - series: 'quorate_keyspace_history_bytes{job="quorate", instance="n1", keyspace="shop"}'
+        values: "900+0x10"
+      - series: 'quorate_keyspace_history_bytes_quota{job="quorate", instance="n1", keyspace="shop"}'
+        values: "1000+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateKeyspaceNearQuota", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateKeyspaceNearQuota", alertstate="firing", job="quorate", keyspace="shop", severity="warning"}'
+            value: 1
+  - name: QuorateKeyspaceNearQuota is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_keyspace_bytes{job="quorate", instance="n1", keyspace="shop"}'
+        values: "5000+0x10"
+      - series: 'quorate_keyspace_bytes_quota{job="quorate", instance="n1", keyspace="shop"}'
+        values: "0+0x10"
+      - series: 'quorate_keyspace_history_bytes{job="quorate", instance="n1", keyspace="shop"}'
+        values: "700+0x10"
+      - series: 'quorate_keyspace_history_bytes_quota{job="quorate", instance="n1", keyspace="shop"}'
+        values: "1000+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateKeyspaceNearQuota", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []

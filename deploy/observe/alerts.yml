@@ -358,6 +358,17 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} is frozen, fenced, or stopped by the standby timeout"
+      - alert: QuorateKeyspaceNearQuota
+        expr: >-
+          max by (job, namespace, keyspace) (
+            quorate_keyspace_keys / (quorate_keyspace_keys_quota > 0) > 0.8
+            or quorate_keyspace_bytes / (quorate_keyspace_bytes_quota > 0) > 0.8
+            or quorate_keyspace_history_bytes / (quorate_keyspace_history_bytes_quota > 0) > 0.8)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The keyspace {{ $labels.keyspace }} has used {{ $value | humanizePercentage }} of a quota"
       - alert: QuorateVersionsDiffer
         expr: >-
           count by (job, namespace) (count by (job, namespace, version) (quorate_server_info)) > 1

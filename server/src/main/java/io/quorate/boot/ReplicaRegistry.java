@@ -14,6 +14,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.planner.DiskUsage;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.placement.PlacementStatus;
@@ -165,17 +166,21 @@ final class ReplicaRegistry {
         first.directory().locations().forEach(its -> groups.put(its.keyspace().id(), its.group()));
         List<KeyspaceSample> samples = new ArrayList<>();
         for (Keyspace listed : first.keyspaces().all()) {
-            Optional<Keyspace> held =
+            Optional<KeyspaceTable> table =
                     replicas.get(groups.getOrDefault(listed.id(), GroupId.FIRST))
                                     instanceof HostedGroup group
-                            ? group.served().state().keyspaces().live(listed.id())
+                            ? Optional.of(group.served().state().keyspaces())
                             : Optional.empty();
-            var sample = new KeyspaceSample(listed.name(), held, calls.calls(listed.name()));
+            Optional<Keyspace> held = table.flatMap(its -> its.live(listed.id()));
+            long history = table.map(its -> its.history().bytes()).orElse(0L);
+            var sample =
+                    new KeyspaceSample(listed.name(), held, history, calls.calls(listed.name()));
             boolean standsOut =
                     sample.calls().isPresent()
                             || held.filter(
                                             its ->
                                                     its.limits().hasQuota()
+                                                            || its.limits().historyBytesMax() > 0
                                                             || homes.contains(its.id()))
                                     .isPresent();
             if (standsOut && samples.size() < Directory.CLUSTER_LOCATIONS_MAX) samples.add(sample);

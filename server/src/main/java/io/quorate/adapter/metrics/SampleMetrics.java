@@ -1,7 +1,6 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Tags;
-import io.quorate.core.command.Keyspace;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.store.StoreStats;
@@ -186,18 +185,26 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
     }
 
     private void keyspaces() {
-        MetricTable<Keyspace> held =
+        MetricTable<KeyspaceSample> held =
                 meters.table(
                         "quorate.keyspace.",
                         () ->
                                 stats().keyspaces().stream()
-                                        .flatMap(its -> its.held().stream())
+                                        .filter(its -> its.held().isPresent())
                                         .toList(),
                         its -> Tags.of("keyspace", its.name()));
         held.gauge("keys", "Its live keys", its -> its.usage().keys());
         held.gauge("bytes", "The size of its live keys and values", its -> its.usage().bytes());
         held.gauge("keys.quota", "Its limit on keys; 0 for none", its -> its.limits().keysMax());
         held.gauge("bytes.quota", "Its limit on bytes; 0 for none", its -> its.limits().bytesMax());
+        held.gauge(
+                "history.bytes",
+                "The history that counts toward its limit",
+                KeyspaceSample::historyBytes);
+        held.gauge(
+                "history.bytes.quota",
+                "Its limit on history; 0 for none",
+                its -> its.limits().historyBytesMax());
     }
 
     private void topGroups() {
