@@ -257,7 +257,7 @@ final class Exchange {
     }
 
     private void evictIfInTheWay() {
-        if (!gateway.memory.responses().isShort()) return;
+        if (gateway.memory.responses().hasCapacity()) return;
         var _ = context.close();
     }
 

@@ -2,7 +2,9 @@ package io.quorate.call.memory;
 
 import com.google.protobuf.MessageLite;
 
+import io.grpc.Attributes;
 import io.grpc.Context;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
@@ -11,6 +13,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.v1.PipelineRequest;
 
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +55,7 @@ public final class CallMeter extends ServerStreamTracer {
     /** The bytes of responses that {@link #responses} is charged for. Guarded by this. */
     private long bufferedBytes;
 
+    private Attributes connection = Attributes.EMPTY;
     private volatile boolean isAdmitted;
     private int parsedBytes;
     private boolean isUnauthenticated;
@@ -178,10 +182,21 @@ public final class CallMeter extends ServerStreamTracer {
         long more = bufferedBytes == 0 ? bytes + earlierBytes : bytes;
         bufferedBytes += more;
         responses.unread(more);
+        if (isUnreadInShare()) responses.unreadCalls().add(this);
+    }
+
+    private boolean isUnreadInShare() {
+        return share.isPresent() && bufferedBytes > ResponseBudget.SMALL_BYTES_MAX;
+    }
+
+    /** The address of the client, or of the member that has forwarded the call. */
+    Optional<SocketAddress> remote() {
+        return Optional.ofNullable(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
     /** Releases the charge for buffered responses, once the connection has sent them. */
     synchronized void drained() {
+        if (isUnreadInShare()) responses.unreadCalls().remove(this);
         responses.unread(-bufferedBytes);
         bufferedBytes = 0;
     }
@@ -294,6 +309,11 @@ public final class CallMeter extends ServerStreamTracer {
     @Override
     public Context filterContext(Context context) {
         return context.withValue(OF_CALL, this);
+    }
+
+    @Override
+    public void serverCallStarted(ServerCallInfo<?, ?> call) {
+        connection = call.getAttributes();
     }
 
     @Override

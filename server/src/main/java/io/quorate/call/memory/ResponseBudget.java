@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,6 +61,8 @@ public final class ResponseBudget {
 
         /** The bytes of each group that holds any. */
         final Map<GroupId, Long> held = new ConcurrentHashMap<>();
+
+        final Set<CallMeter> unreadCalls = ConcurrentHashMap.newKeySet();
 
         /** The tasks of each group that has any. Its lock also guards the timer. */
         final Map<GroupId, Queue<Runnable>> waiting = new LinkedHashMap<>();
@@ -163,13 +166,17 @@ public final class ResponseBudget {
         return own() < bytesMax / LARGE_DIVISOR && hasCapacity();
     }
 
-    /** Whether some group lacks room, so that clients that do not read are in the way. */
+    /** Whether this share lacks room, or has tasks that wait for more. */
     public boolean isShort() {
         synchronized (node.waiting) {
-            if (!node.waiting.isEmpty()) return true;
+            if (node.waiting.containsKey(group)) return true;
         }
-        return remaining(0) <= 0
-                || node.held.keySet().stream().anyMatch(its -> !shareOf(its).hasCapacity());
+        return !hasCapacity();
+    }
+
+    /** The calls whose connections buffer responses that are charged to a share. */
+    Set<CallMeter> unreadCalls() {
+        return node.unreadCalls;
     }
 
     private long room() {

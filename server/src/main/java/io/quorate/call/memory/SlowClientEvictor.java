@@ -8,13 +8,17 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.quorate.transport.ConnectionTracker;
 
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
- * Resets streams whose clients do not read their responses, but only while the response budget or a
- * group's share of it is used up. Otherwise clients may take their time. Runs on the event loop.
+ * Resets streams whose clients do not read their responses, but only while the response budget is
+ * used up. If only a group's share is, it looks only at that group's connections. Otherwise clients
+ * may take their time. Runs on the event loop.
  */
 public final class SlowClientEvictor {
 
@@ -38,13 +42,20 @@ public final class SlowClientEvictor {
 
     /** Checks for clients that do not read. Called periodically. */
     public void check(long nowNanos) {
-        if (!budget.isShort()) {
+        boolean isFull = !budget.hasCapacity();
+        Set<SocketAddress> inTheWay =
+                budget.unreadCalls().stream()
+                        .filter(call -> call.responses().isShort())
+                        .flatMap(call -> call.remote().stream())
+                        .collect(Collectors.toSet());
+        if (!isFull && inTheWay.isEmpty()) {
             waiting = new HashMap<>();
             return;
         }
         Map<Http2Stream, WindowSample> now = new HashMap<>();
         for (OpenStream open : OpenStream.allOf(connections)) {
             if (!open.hasPendingResponses()) continue;
+            if (!isFull && !inTheWay.contains(open.context().channel().remoteAddress())) continue;
             trackWindowUpdates(open.http());
             WindowSample before = waiting.get(open.stream());
             boolean isStalled = before != null && before.window() == open.window();

@@ -65,7 +65,7 @@ final class ListTurnsTest {
         add(QUIET, "x");
         endRunning();
         assertEquals(List.of("a", "x"), begun);
-        assertTrue(budget.isShort());
+        assertTrue(share(LOUD).isShort());
 
         share(LOUD).unread(-(1 << 20));
         budget.tick();

@@ -105,11 +105,12 @@ class ResponseBudgetTest {
         sendUnread(share(2), 2 * MIB);
         assertFalse(share(2).mayBeginLarge());
         assertTrue(share(2).hasCapacity());
-        assertFalse(room.isShort());
+        assertFalse(share(2).isShort());
 
         sendUnread(share(2), 1);
         assertFalse(share(2).hasCapacity());
-        assertTrue(room.isShort());
+        assertTrue(share(2).isShort());
+        assertFalse(room.isShort());
         assertTrue(room.hasCapacity());
         assertTrue(share(3).mayBeginLarge());
     }

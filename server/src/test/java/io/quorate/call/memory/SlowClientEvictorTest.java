@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.core.engine.GroupId;
 import io.quorate.transport.ConnectionTracker;
 import io.quorate.transport.LoopbackGrpcServer;
 import io.quorate.transport.TestEventLoop;
@@ -22,15 +23,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A client with a long response, at a member whose response budget is used up. */
+/**
+ * A client with a long response, at a member whose response budget, or a share of it, is used up.
+ */
 @Timeout(60)
 final class SlowClientEvictorTest {
 
     private static final int PAGES = 20;
+    private static final int BUDGET_BYTES = 64 << 20;
 
     /** A client accepts less than a page at once. */
     private static final int WINDOW_BYTES = 65_535;
@@ -38,9 +43,9 @@ final class SlowClientEvictorTest {
     private static final int PAGE_BYTES = 100_000;
 
     private final TestEventLoop loop = new TestEventLoop();
-    private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {}, () -> false);
-    private final SlowClientEvictor unread =
-            new SlowClientEvictor(connections, new ResponseBudget(0, () -> 1, System::nanoTime));
+    private final ConnectionTracker connections = new ConnectionTracker(2, _ -> {}, () -> false);
+    private final CallMemory memory = CallMemory.of(BUDGET_BYTES, BUDGET_BYTES);
+    private final SlowClientEvictor unread = new SlowClientEvictor(connections, memory.responses());
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private LoopbackGrpcServer server;
     private ManagedChannel channel;
@@ -48,7 +53,14 @@ final class SlowClientEvictorTest {
 
     @BeforeEach
     void start() {
-        server = new LoopbackGrpcServer(loop, connections, its -> its.addService(new Pages()));
+        server =
+                new LoopbackGrpcServer(
+                        loop,
+                        connections,
+                        its ->
+                                its.addService(new Pages())
+                                        .addStreamTracerFactory(
+                                                CallMeter.factory(memory, loop.loop)));
         channel = server.dial(its -> its.flowControlWindow(WINDOW_BYTES));
     }
 
@@ -58,12 +70,15 @@ final class SlowClientEvictorTest {
         loop.close();
     }
 
-    /** Sends all pages at once. */
+    /** Sends all pages at once. A request's limit names its group. */
     private final class Pages extends KvGrpc.KvImplBase {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
+            var group = new GroupId((int) request.getLimit());
             ((ServerCallStreamObserver<RangeResponse>) responses)
-                    .setOnCancelHandler(() -> events.add("ended"));
+                    .setOnCancelHandler(() -> events.add("ended in " + group.value()));
+            CallMeter.ofCall().chargeTo(group);
+            CallMeter.ofCall().buffered(PAGES * PAGE_BYTES, 0);
             var value = ByteString.copyFrom(new byte[PAGE_BYTES]);
             var page =
                     RangeResponse.newBuilder()
@@ -99,7 +114,8 @@ final class SlowClientEvictorTest {
 
     @Test
     void aSlowClientThatReadsKeepsItsCall() throws InterruptedException {
-        Reader reader = open();
+        memory.responses().pending(BUDGET_BYTES);
+        Reader reader = open(channel, 1);
         for (int i = 1; i < PAGES; i++) {
             assertEquals("page", events.take());
             tenSecondsPass();
@@ -110,15 +126,30 @@ final class SlowClientEvictorTest {
 
     @Test
     void theCallOfAClientThatReadsNothingEnds() throws InterruptedException {
-        open();
+        memory.responses().pending(BUDGET_BYTES);
+        open(channel, 1);
         assertEquals("page", events.take());
         while (events.isEmpty()) tenSecondsPass();
-        assertEquals("ended", events.take());
+        assertEquals("ended in 1", events.take());
     }
 
-    private Reader open() {
+    @Test
+    void aFullShareEndsOnlyTheCallsOfItsOwnClients() throws InterruptedException {
+        open(channel, 2);
+        assertEquals("page", events.take());
+        open(server.dial(its -> its.flowControlWindow(WINDOW_BYTES)), 3);
+        assertEquals("page", events.take());
+
+        memory.responses().shareOf(new GroupId(3)).pending(BUDGET_BYTES / 5 * 4);
+        while (events.isEmpty()) tenSecondsPass();
+        for (int i = 0; i < 3; i++) tenSecondsPass();
+        assertEquals(List.of("ended in 3"), List.copyOf(events));
+        assertEquals(1, memory.responses().unreadCalls().size());
+    }
+
+    private Reader open(ManagedChannel through, int group) {
         var reader = new Reader();
-        KvGrpc.newStub(channel).range(RangeRequest.getDefaultInstance(), reader);
+        KvGrpc.newStub(through).range(RangeRequest.newBuilder().setLimit(group).build(), reader);
         return reader;
     }
 
