@@ -45,6 +45,12 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /** How long a stream's client may read nothing while the response budget is used up. */
     private static final long STALL_MILLIS_MAX = 500;
 
+    /**
+     * How long a large response waits for room. Its first part is buffered here meanwhile, so
+     * waiting responses alone could use the budget up.
+     */
+    private static final long ROOM_SECONDS_MAX = 20;
+
     private final EventLoop loop;
     private final CallMeter meter = CallMeter.ofCall();
     private final ServerCall<Q, A> client;
@@ -143,7 +149,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
      * sending the error. Otherwise the client would assume that those requests had no effect.
      */
     void endEarly(Failure why) {
-        if (isRead && !isCancelled) cancel("this member ends the call");
+        if (isRead && !isCancelled) {
+            earlyEndCause = Optional.of(why);
+            cancel("this member ends the call");
+        }
         if (!isOpen) return;
         earlyEndCause = Optional.of(why);
         onHalfClose();
@@ -186,10 +195,21 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         leader.request(1);
     }
 
+    private void awaitRoom(long bytes) {
+        Runnable giveUp =
+                () -> {
+                    endEarly(MemoryLimiter.TOO_MANY_RESPONSES);
+                    if (!isCancelled) cancel("this member has no room for the response");
+                };
+        stallTimer = Optional.of(loop.schedule(giveUp, ROOM_SECONDS_MAX, TimeUnit.SECONDS));
+        requestWhenThereIsRoom(bytes);
+    }
+
     private void requestWhenThereIsRoom(long bytes) {
         if (isCancelled || hasEnded) return;
         ResponseBudget budget = meter.responses();
         if (budget.mayBeginLarge() && budget.hasCapacityFor(bytes)) {
+            stopStallTimer();
             reservedBytes = bytes;
             budget.pending(bytes);
             meter.setAdmitted(true);
@@ -248,7 +268,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         connectTimer.cancel(false);
         stopStallTimer();
         meter.responses().pending(-reservedBytes);
-        if (status.isOk() && earlyEndCause.isPresent()) {
+        if ((status.isOk() || isRead) && earlyEndCause.isPresent()) {
             Responses.refuse(client, failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
             // The leader says this node was removed from the cluster, so send the client elsewhere.
@@ -294,8 +314,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         public void onHeaders(Metadata headers) {
             client.sendHeaders(new Metadata());
             LargeResponseHeader.bytes(headers)
-                    .ifPresentOrElse(
-                            bytes -> requestWhenThereIsRoom(bytes), () -> leader.request(1));
+                    .ifPresentOrElse(ForwardedCall.this::awaitRoom, () -> leader.request(1));
         }
 
         @Override

@@ -64,6 +64,7 @@ final class ForwardedCallTest {
     private final List<String> toLeader = new CopyOnWriteArrayList<>();
     private ClientCall.Listener<?> fromLeader;
     private boolean isConnected;
+    private volatile Optional<StatusRuntimeException> streamEnd = Optional.empty();
     private final ManagedChannel channel =
             NettyChannelBuilder.forAddress("127.0.0.1", 1)
                     .usePlaintext()
@@ -157,6 +158,9 @@ final class ForwardedCallTest {
         share.pending(BUDGET_BYTES);
         inGroup(this::relayPageToAClientThatDoesNotRead);
         assertEquals(List.of("cancel", "request " + Integer.MAX_VALUE), toLeader);
+        loop.run(() -> fromLeader.onClose(Status.CANCELLED, new Metadata()));
+        assertEquals(
+                ErrorReason.OVERLOADED, GrpcErrors.detail(streamEnd.orElseThrow()).getReason());
     }
 
     /** The leader would otherwise fill the stream's window at this member. */
@@ -183,7 +187,9 @@ final class ForwardedCallTest {
                             public void received(RangeResponse page) {}
 
                             @Override
-                            public void ended(Optional<StatusRuntimeException> failure) {}
+                            public void ended(Optional<StatusRuntimeException> failure) {
+                                streamEnd = failure;
+                            }
 
                             @Override
                             public boolean isReady() {
