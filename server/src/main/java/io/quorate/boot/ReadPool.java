@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class ReadPool {
 
-    /** One busy group leaves a thread to the others. */
+    /** One group's range reads leave a thread to the others, and to watches that catch up. */
     private static final int THREADS = GroupExecutor.RUNNING_MAX + 1;
 
     private ReadPool() {}

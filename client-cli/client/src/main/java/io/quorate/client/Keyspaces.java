@@ -377,7 +377,8 @@ public final class Keyspaces {
                 new Failure(
                         Outcome.DONE,
                         Reason.UNSUPPORTED,
-                        "this cluster's release has no limits on history, and has changed only the others",
+                        "this cluster's release has no limits on history,"
+                                + " and has changed only the others",
                         LeaderHint.NONE,
                         Optional.of(altered.header().place())));
     }

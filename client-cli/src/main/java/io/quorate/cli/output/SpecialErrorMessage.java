@@ -54,7 +54,8 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             Reason.KEYSPACE_FULL,
                             "of history",
                             "the keyspace's history is full",
-                            "Run 'kvctl compact', or raise --max-history-bytes with 'kvctl keyspace alter'"),
+                            "Run 'kvctl compact', or raise --max-history-bytes"
+                                    + " with 'kvctl keyspace alter'"),
                     new SpecialErrorMessage(
                             Reason.NO_LEADER,
                             "no leader of group",

@@ -141,8 +141,10 @@ public final class EtcdHistory implements AutoCloseable {
         String others = negative.size() == 1 ? "" : " (and " + (negative.size() - 1) + " more)";
         throw new MoveException(
                 Why.ETCD_REFUSED,
-                ("etcd's lease %s%s has a negative id, which Quorate cannot keep: give its keys another lease"
-                                + " and run 'etcdctl lease revoke -- %s', or import without --keep-revisions")
+                ("etcd's lease %s%s has a negative id, which Quorate cannot keep:"
+                                + " give its keys another lease and run"
+                                + " 'etcdctl lease revoke -- %s',"
+                                + " or import without --keep-revisions")
                         .formatted(id, others, Long.toString(id, 16)));
     }
 

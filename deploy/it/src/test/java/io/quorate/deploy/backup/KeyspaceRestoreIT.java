@@ -347,6 +347,9 @@ class KeyspaceRestoreIT {
         cluster.kvctl(0, "keyspace", "save", "busy", file);
         cluster.kvctl(0, "keyspace", "restore", file, "--as", "busy-2");
         assertPrints(0, "0 of 2000 bytes of history", "keyspace", "describe", "busy-2");
+        cluster.kvctl(
+                0, "keyspace", "restore", file, "--as", "busy-3", "--max-history-bytes", "3000");
+        assertPrints(0, "0 of 3000 bytes of history", "keyspace", "describe", "busy-3");
 
         assertPrints(
                 1,

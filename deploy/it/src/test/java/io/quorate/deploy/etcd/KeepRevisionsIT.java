@@ -256,7 +256,8 @@ class KeepRevisionsIT {
         try {
             assertPrints(
                     1,
-                    "etcd's lease -26 has a negative id, which Quorate cannot keep: give its keys another lease and run 'etcdctl lease revoke -- -1a'",
+                    "etcd's lease -26 has a negative id, which Quorate cannot keep: give its keys"
+                            + " another lease and run 'etcdctl lease revoke -- -1a'",
                     command(keyspace));
             assertEquals(Optional.empty(), client.keyspaces().state(keyspace).loading());
             source.put(bytes("k"), ALL);
