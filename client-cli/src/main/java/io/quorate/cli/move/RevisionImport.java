@@ -300,9 +300,13 @@ final class RevisionImport {
                         && (why.reason() == Reason.INVALID || why.reason() == Reason.KEYSPACE_FULL);
         boolean isLost = failure instanceof MoveException why && why.why() == Why.CANNOT_RESUME;
         if (!isLoading || !(isRefused || isLost)) throw failure;
-        Optional<KeyspaceState.Progress> now = state().loading();
+        KeyspaceState state = state();
+        Optional<KeyspaceState.Progress> now = state.loading();
         if (now.isEmpty()) return;
-        if (++restarts > RESTARTS_MAX) throw failure;
+        // A new beginning frees no history.
+        boolean isHistoryFull =
+                state.historyBytesMax() > 0 && state.historyBytes() >= state.historyBytesMax();
+        if (++restarts > RESTARTS_MAX || (isRefused && isHistoryFull)) throw failure;
         boolean isOvertaken =
                 loader.isEmpty()
                         || now.get().baseRevision() != loader.get().baseRevision()

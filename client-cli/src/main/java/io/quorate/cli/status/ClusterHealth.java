@@ -75,8 +75,8 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
             KvClient reader = client.with(latest).keyspace(keyspace);
             return reader.get(Bytes.utf8("any")).header().revision();
         } catch (KvException why) {
-            if (!ErrorMessages.isDenial(why)) throw why;
-            // This user has no permission to read keys. Get the revision from the keyspace's
+            if (!ErrorMessages.isDenial(why) && why.reason() != Reason.KEYSPACE_LOADING) throw why;
+            // This user may not read keys, or nobody may yet. Get the revision from the keyspace's
             // metadata instead, which is also a linearizable read.
             return keyspace.equals("default")
                     ? client.keyspaces().list().header().revision()

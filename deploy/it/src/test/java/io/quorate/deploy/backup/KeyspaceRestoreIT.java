@@ -284,6 +284,8 @@ class KeyspaceRestoreIT {
                         "file " + saved.hash(),
                         saved.revision());
         assertPrints(1, "loading", "put", "--keyspace", "early", "a", "1");
+        cluster.kvctl(
+                0, "snapshot", "save", "--up-to-date", FILES.resolve("with-load.qs").toString());
 
         cluster.kvctl(0, "keyspace", "restore", SHOP, "--as", "early");
 

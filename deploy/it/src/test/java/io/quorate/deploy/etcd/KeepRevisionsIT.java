@@ -310,6 +310,17 @@ class KeepRevisionsIT {
     }
 
     @Test
+    void aFullHistoryStopsTheImportUntilItsLimitIsRaised() {
+        source.putMany("k", 3, 0);
+        client.keyspaces().alterTenant(keyspace, KeyspaceLimits.NONE, 1);
+        String error = cluster.kvctl(1, command(keyspace)).err();
+        assertTrue(error.contains("of history") && !error.contains("beginning again"), error);
+        client.keyspaces().alterTenant(keyspace, KeyspaceLimits.NONE, 0);
+        cluster.kvctl(0, command(keyspace));
+        assertSameKeys();
+    }
+
+    @Test
     void aFinishIsRefusedWhileEtcdIsWrittenAndTheKeyspaceCanBeDeleted() {
         var isOver = new AtomicBoolean();
         var writes =

@@ -25,21 +25,28 @@ record HistoryUsage(long bytes, List<Span> closed, Span open) {
 
     static final HistoryUsage NONE = new HistoryUsage(0, List.of(), new Span(0, 0));
 
-    /** A span is closed at this fraction of the limit. The count is too high by about one span. */
-    private static final int SPANS_PER_LIMIT = 64;
+    /** A span is closed once it has this fraction of all bytes. */
+    private static final int SPANS_PER_TOTAL = 64;
 
-    /** Bounds the row, because deletes go on beyond the limit. The open span takes the rest. */
-    static final int CLOSED_SPANS_MAX = 2 * SPANS_PER_LIMIT;
+    /** Bounds the row. At this number, neighbours are merged. */
+    static final int CLOSED_SPANS_MAX = 2 * SPANS_PER_TOTAL;
 
     /** This usage with one more change, whose revision is not below that of any earlier one. */
-    HistoryUsage plus(long revision, long more, long limit) {
-        if (open.bytes() <= limit / SPANS_PER_LIMIT
-                || revision == open.lastRevision()
-                || closed.size() == CLOSED_SPANS_MAX)
+    HistoryUsage plus(long revision, long more) {
+        if (open.bytes() <= bytes / SPANS_PER_TOTAL || revision == open.lastRevision())
             return new HistoryUsage(bytes + more, closed, new Span(revision, open.bytes() + more));
-        var spans = new ArrayList<>(closed);
+        var spans = new ArrayList<>(closed.size() < CLOSED_SPANS_MAX ? closed : mergedInPairs());
         spans.add(open);
         return new HistoryUsage(bytes + more, spans, new Span(revision, more));
+    }
+
+    private List<Span> mergedInPairs() {
+        List<Span> merged = new ArrayList<>();
+        for (int i = 1; i < closed.size(); i += 2) {
+            Span later = closed.get(i);
+            merged.add(new Span(later.lastRevision(), closed.get(i - 1).bytes() + later.bytes()));
+        }
+        return merged;
     }
 
     /** This usage without the spans that end at or before a revision. */

@@ -35,11 +35,7 @@ public final class HistoryUsageTable extends SingleRowTable<HistoryUsage> {
      */
     void add(KeyspaceLimits limits, long revision, Usage ended) {
         if (limits.historyBytesMax() == 0) return;
-        set(
-                now().plus(
-                                revision,
-                                ended.bytes() + ended.keys() * CHANGE_BYTES,
-                                limits.historyBytesMax()));
+        set(now().plus(revision, ended.bytes() + ended.keys() * CHANGE_BYTES));
     }
 
     boolean hasReached(KeyspaceLimits limits) {

@@ -4,33 +4,34 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryUsageTest {
 
-    private static final long LIMIT = 64_000;
-
     private static HistoryUsage after(int changes) {
         HistoryUsage usage = HistoryUsage.NONE;
-        for (int revision = 1; revision <= changes; revision++)
-            usage = usage.plus(revision, 100, LIMIT);
+        for (int revision = 1; revision <= changes; revision++) usage = usage.plus(revision, 100);
         return usage;
     }
 
-    @Test
-    void aCompactionLeavesAtMostASixtyFourthOfTheLimitTooMuch() {
-        HistoryUsage full = after(640);
-        for (int revision = 1; revision <= 640; revision++) {
-            long excess = full.compacted(revision).bytes() - 100L * (640 - revision);
+    @ParameterizedTest
+    @ValueSource(ints = {30, 640, 5_000})
+    void aCompactionLeavesAtMostAThirtiethOfTheHistoryTooMuch(int changes) {
+        HistoryUsage full = after(changes);
+        for (int revision = 1; revision <= changes; revision++) {
+            long excess = full.compacted(revision).bytes() - 100L * (changes - revision);
             assertTrue(
-                    excess >= 0 && excess <= LIMIT / 64, "at revision " + revision + ": " + excess);
+                    excess >= 0 && excess <= full.bytes() / 30,
+                    "at revision " + revision + ": " + excess);
         }
     }
 
     @Test
-    void theRowStaysSmallFarBeyondTheLimit() {
+    void theRowStaysSmall() {
         HistoryUsage usage = after(64_000);
-        assertEquals(HistoryUsage.CLOSED_SPANS_MAX, usage.closed().size());
-        assertEquals(100 * LIMIT, usage.bytes());
+        assertTrue(usage.closed().size() <= HistoryUsage.CLOSED_SPANS_MAX);
+        assertEquals(6_400_000, usage.bytes());
         assertEquals(usage, HistoryUsage.decode(usage.encode()));
     }
 }
