@@ -271,7 +271,7 @@ final class Replication {
         for (Progress follower : followers.values()) {
             if (isRecentlyActive(follower)) follower.armLossCheck(alarm, RETRANSMIT_NANOS);
             alarm.ifAhead(follower.heardAtNanos() + state.failureTimeoutNanos());
-            if (follower.sentCommit() < state.commitIndex()) alarm.at(commitNoticeNanos());
+            if (needsCommitNotice(follower)) alarm.at(commitNoticeNanos());
             if (follower.missesCommit(state.announcedIndex)) alarm.atOnce();
         }
     }
@@ -322,16 +322,23 @@ final class Replication {
      */
     private boolean needsOnlyCheck(Progress follower) {
         return sendsChecks
-                && follower.sentCommit() >= state.commitIndex()
-                && !follower.missesCommit(state.commitIndex())
+                && !needsCommitNotice(follower)
                 && !state.isHeartbeatDueSince(follower.sentAtNanos());
     }
 
     private boolean isHeartbeatDue(Progress follower) {
         return follower.missesCommit(state.announcedIndex)
                 || state.isHeartbeatDueSince(follower.sentAtNanos())
-                || (follower.sentCommit() < state.commitIndex()
-                        && state.nowNanos() - commitNoticeNanos() >= 0);
+                || (needsCommitNotice(follower) && state.nowNanos() - commitNoticeNanos() >= 0);
+    }
+
+    /**
+     * A heartbeat commits only entries that the follower has acknowledged. So a follower that
+     * acknowledges an entry after the notice needs another one.
+     */
+    private boolean needsCommitNotice(Progress follower) {
+        return follower.sentCommit() < state.commitIndex()
+                || follower.missesCommit(state.commitIndex());
     }
 
     /**

@@ -66,6 +66,18 @@ final class WakeTest {
         assertEquals(heartbeats("prev=1/1 commit=1 heldByAll=1"), n1.wakes());
     }
 
+    @Test
+    void aFollowerThatAcknowledgesAfterTheNoticeLearnsOfTheCommitAtOnce() {
+        RaftFixture n1 = RaftFixture.leader(1);
+        n1.ticks(20);
+        n1.receives(2, matched(1, 1));
+        n1.wakes();
+
+        String notice = heartbeats("prev=1/1 commit=1 heldByAll=1").getLast();
+        assertEquals(List.of(notice), sends(n1.receives(3, matched(1, 1))));
+        assertEquals(List.of(), sends(n1.receives(3, matched(1, 1))));
+    }
+
     private static List<String> sends(List<String> effects) {
         return effects.stream().filter(effect -> effect.startsWith("send")).toList();
     }
