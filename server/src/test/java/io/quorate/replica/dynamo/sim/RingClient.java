@@ -94,6 +94,11 @@ final class RingClient {
     }
 
     private void act() {
+        // A placed ring that has lost its last holder has no host until the planner names one.
+        if (load.members.isEmpty()) {
+            scheduleNext();
+            return;
+        }
         Bytes key = time.any(CausalOracle.KEYS);
         int quorum = load.quorum.orElseGet(this::anyQuorum);
         var options =
