@@ -46,10 +46,16 @@ final class RocksTuning implements AutoCloseable {
     private static final long LEVEL_BASE_BYTES = 128 << 20;
 
     /**
-     * The memtable arena block size. With RocksDB's default of 1 MiB, even an idle group would take
-     * 4 MiB: one block for each of its four column families.
+     * The memtable arena block size. A group that was written once keeps a block for each of its
+     * column families. RocksDB's default is 1 MiB.
      */
-    private static final long MEMTABLE_STEP_BYTES = 32 << 10;
+    private static final long MEMTABLE_STEP_BYTES = 8 << 10;
+
+    /**
+     * The write buffer of each file. Even an idle store keeps two: for its manifest, and for its
+     * unused write-ahead log. A larger one does not make a flush faster.
+     */
+    private static final long FILE_BUFFER_BYTES = 16 << 10;
 
     /** The increment in which disk space is preallocated for the manifest. */
     private static final long MANIFEST_STEP_BYTES = 256 << 10;
@@ -88,6 +94,7 @@ final class RocksTuning implements AutoCloseable {
                 .setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setBytesPerSync(1 << 20)
+                .setWritableFileMaxBufferSize(FILE_BUFFER_BYTES)
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
