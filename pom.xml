@@ -371,6 +371,7 @@
                 <quorate.seed>${quorate.seed}</quorate.seed>
                 <sim.raftSeeds>1500</sim.raftSeeds>
                 <sim.paxosSeeds>500</sim.paxosSeeds>
+                <partitions.calls>20000</partitions.calls>
                 <raft.seeds>200</raft.seeds>
                 <quorum.fixedSeeds>500</quorum.fixedSeeds>
               </systemPropertyVariables>

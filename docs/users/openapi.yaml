@@ -93,6 +93,7 @@ paths:
         - $ref: '#/components/parameters/start'
         - $ref: '#/components/parameters/end'
         - $ref: '#/components/parameters/from_revision'
+        - {name: after, in: query, schema: {type: string}, description: 'In a partitioned keyspace: the token of a range or of an event.'}
         - $ref: '#/components/parameters/previous'
         - $ref: '#/components/parameters/level'
         - $ref: '#/components/parameters/QuorateSession'
@@ -126,7 +127,7 @@ components:
     QuorateContext: {name: Quorate-Context, in: header, schema: {type: string}, description: "In a quorum keyspace: replaces the values of the response that had this header."}
     IfMatch: {name: If-Match, in: header, schema: {type: string}, description: "The key's ETag, or * for any existing key."}
     IfNoneMatch: {name: If-None-Match, in: header, schema: {type: string, enum: ['*']}, description: "The key must be absent."}
-    LastEventID: {name: Last-Event-ID, in: header, schema: {type: integer, format: int64, minimum: 0}, description: "Goes on after this event."}
+    LastEventID: {name: Last-Event-ID, in: header, schema: {type: string}, description: "Goes on after this event: a revision or, across partitions, a token."}
   headers:
     ETag: {schema: {type: string}, description: "The key's mod revision. Not in a quorum keyspace."}
     QuorateRevision: {schema: {type: integer, format: int64}, description: The revision of the keyspace's group.}

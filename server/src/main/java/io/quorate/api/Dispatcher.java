@@ -42,7 +42,8 @@ import java.util.Optional;
  * <p>A call is served by the service method of the same name, in the call's group. For example, a
  * put reaches {@code api.kv.KvService.put}. Runs on the event loop.
  */
-public record Dispatcher(HeaderChecks checks, AccessControl access, Router router) {
+public record Dispatcher(
+        HeaderChecks checks, AccessControl access, Router router, CallSplitter splitter) {
 
     /** Defines a gRPC service for one port, with every method handled by this dispatcher. */
     public ServerServiceDefinition bind(Port port, ServiceDescriptor service) {
@@ -295,8 +296,15 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private void limit(Q request) {
             authorizer
                     .chargeOwnChange()
+                    .or(() -> whyNotInStream(request))
                     .or(() -> chargeUser(request))
                     .ifPresentOrElse(this::refuse, () -> accept(request));
+        }
+
+        private Optional<StatusRuntimeException> whyNotInStream(Q request) {
+            return type.clientSendsOneMessage()
+                    ? Optional.empty()
+                    : splitter.whyNotIn(authorizer.group(), request);
         }
 
         /** Counts a request toward its user's limits. Returns the refusal if one is reached. */
@@ -345,11 +353,18 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             Optional<Q> request = first;
             if (type != MethodType.SERVER_STREAMING) first = Optional.empty();
             call.start(
-                    () -> forward(request).orElseGet(this::startService),
+                    () -> split(request).or(() -> forward(request)).orElseGet(this::startService),
                     service -> {
                         if (request.isPresent()) service.onMessage(request.get());
                         if (isHalfClosed) service.onHalfClose();
                     });
+        }
+
+        /** Passes a call on to the partitions that hold its keys, unless its group has them all. */
+        private Optional<ServerCall.Listener<Q>> split(Optional<Q> request) {
+            if (request.isEmpty() || !type.clientSendsOneMessage()) return Optional.empty();
+            return splitter.handler(authorizer.group(), call.getMethodDescriptor(), request.get())
+                    .map(handler -> handler.startCall(call, headers));
         }
 
         /** Forwards a client's call if another member must serve it. Never forwards a peer's. */

@@ -265,6 +265,12 @@ public final class Router {
         return directory.get().replicasOf(group).isPresent();
     }
 
+    /** Whether a group holds only a part of its keyspace. */
+    public boolean isPartition(GroupId group) {
+        return !group.isFirst()
+                && directory.get().find(group).flatMap(KeyspaceLocation::partition).isPresent();
+    }
+
     /** Whether a placed group has a leader, by the reports of its nodes. */
     public boolean hasLeaderElsewhere(GroupId group) {
         return directory

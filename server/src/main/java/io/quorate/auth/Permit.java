@@ -79,9 +79,19 @@ public final class Permit {
         return OF_CALL.get();
     }
 
+    /** The permit of the call that has this gRPC context. */
+    public static Permit of(Context call) {
+        return OF_CALL.get(call);
+    }
+
     /** A copy of this permit for the commands that a member issues for a lock or an election. */
     public Permit forLock() {
         return new Permit(known, group, address, caller, Command.Purpose.LOCK);
+    }
+
+    /** A copy of this permit for a part of the call that another group serves. */
+    public Permit in(GroupId other) {
+        return new Permit(known, other, address, caller, purpose);
     }
 
     /** The calling user; empty if the caller is a node. */

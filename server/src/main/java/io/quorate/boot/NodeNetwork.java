@@ -137,6 +137,7 @@ record NodeNetwork(
         servers.limitUsers(config.users().limits());
         audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
         MetricsWiring.watchUsers(metrics, access, audit);
+        metrics.watchMerges(servers::mergeKeysRead);
         return new NodeNetwork(
                 tls, gate, peers, reconciler, standby, health, access, memory, servers);
     }

@@ -22,6 +22,7 @@ import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -155,6 +157,13 @@ final class ReplicaRegistry {
         return new NodeStats(groups, rings, keyspaces(calls), liveness, txns, standby, placement);
     }
 
+    /** The bytes of a group's keys; -1 if this node does not hold it. */
+    private long liveBytes(GroupId id) {
+        return replicas.get(id) instanceof HostedGroup group
+                ? group.served().state().keyspaces().bytes()
+                : -1;
+    }
+
     private List<KeyspaceSample> keyspaces(KeyspaceMetrics calls) {
         KeyValueMachine first = first().served().state();
         calls.retain(name -> first.keyspaces().named(name).isPresent());
@@ -163,7 +172,11 @@ final class ReplicaRegistry {
                         .map(User::home)
                         .collect(Collectors.toSet());
         Map<Integer, GroupId> groups = new HashMap<>();
-        first.directory().locations().forEach(its -> groups.put(its.keyspace().id(), its.group()));
+        // The largest partition stands for its keyspace, because it reaches its limits first.
+        var larger = BinaryOperator.maxBy(Comparator.comparingLong(this::liveBytes));
+        first.directory()
+                .locations()
+                .forEach(its -> groups.merge(its.keyspace().id(), its.group(), larger));
         List<KeyspaceSample> samples = new ArrayList<>();
         for (Keyspace listed : first.keyspaces().all()) {
             Optional<KeyspaceTable> table =

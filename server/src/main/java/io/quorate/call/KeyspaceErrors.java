@@ -36,6 +36,9 @@ public final class KeyspaceErrors {
         String name = home.keyspace().name();
         GroupId group = home.group();
         route.setKeyspace(name).setGroup(group.value()).setQuorum(home.ring().isPresent());
+        home.partition()
+                .map(WireKeys::partitioner)
+                .ifPresent(its -> route.setPartitioning(its.toWire()));
         String where = "keyspace '" + name + "' lives in group " + group.value();
         return ApiError.UNSUPPORTED.exception(
                 where + ": use a client that knows groups, or " + sendGroup(group),
@@ -52,6 +55,21 @@ public final class KeyspaceErrors {
         return GrpcErrors.unsupported(
                 "the lock of the fence is not in the group of the write: take the lock in the"
                         + " keyspace that it guards; not done");
+    }
+
+    public static StatusRuntimeException fenceInOtherPartition() {
+        return ApiError.UNSUPPORTED.notDone(
+                "the lock of the fence is not in the partition of the write: give"
+                        + " both the same partition key");
+    }
+
+    /** The error for a feature that does not work across partitions. */
+    public static StatusRuntimeException needsOneGroup(String what, String instead) {
+        return ApiError.UNSUPPORTED.notDone(
+                "each partition of the keyspace has revisions of its own, so "
+                        + what
+                        + " does not work across them: "
+                        + instead);
     }
 
     /** The error for a client that chooses groups itself, and has named no keyspace. */

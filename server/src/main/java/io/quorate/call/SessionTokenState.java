@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -296,6 +298,34 @@ public final class SessionTokenState {
 
     public ByteString afterRead(Floor observed) {
         return sealed(with(observed, Math.max(readFloor, observed.revision()), writeFloor));
+    }
+
+    /** The token after reads in several groups, which showed these revisions. */
+    public ByteString afterReads(long shownEpoch, SortedMap<GroupId, Long> revisions) {
+        SessionFloors floors = floors();
+        if (shownEpoch < epoch) return sealed(floors);
+        var groups = new TreeMap<Integer, GroupFloor.Builder>();
+        floors.getGroupsList().forEach(its -> groups.put(its.getGroup(), its.toBuilder()));
+        revisions.forEach(
+                (group, revision) -> {
+                    GroupFloor.Builder floor =
+                            groups.computeIfAbsent(
+                                    group.value(),
+                                    number -> GroupFloor.newBuilder().setGroup(number));
+                    floor.setRead(Math.max(floor.getRead(), revision));
+                });
+        var next = floors.toBuilder().setEpoch(shownEpoch).clearGroups();
+        groups.values().forEach(next::addGroups);
+        return sealed(next.build());
+    }
+
+    /** The highest revision that the session has read in each of its groups. */
+    public SortedMap<GroupId, Long> reads() {
+        var reads = new TreeMap<GroupId, Long>();
+        for (GroupFloor floor : floors().getGroupsList()) {
+            if (floor.getGroup() > 0) reads.put(new GroupId(floor.getGroup()), floor.getRead());
+        }
+        return reads;
     }
 
     public ByteString afterWrite(Floor made) {

@@ -4,11 +4,15 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Partition;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.GroupId;
 import io.quorate.transport.Payloads;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.Replication;
+import io.quorate.wire.Partitioner;
+
+import java.util.List;
 
 /** The wire form of keyspaces, and of keys with their versions. */
 public final class WireKeys {
@@ -63,5 +67,25 @@ public final class WireKeys {
         byte[] end = prefix.substring(0, length).toByteArray();
         if (length > 0) end[length - 1]++;
         return ByteString.copyFrom(end);
+    }
+
+    public static Partitioner partitioner(Partition partition) {
+        return new Partitioner(partition.count(), partition.depth());
+    }
+
+    /** A keyspace with the sizes and limits of all its partitions, and the group of the first. */
+    public static io.quorate.v1.Keyspace.Builder sum(List<io.quorate.v1.Keyspace> partitions) {
+        var all = partitions.getFirst().toBuilder();
+        var limits = all.getLimitsBuilder();
+        for (var its : partitions.subList(1, partitions.size())) {
+            all.setKeys(all.getKeys() + its.getKeys())
+                    .setBytes(all.getBytes() + its.getBytes())
+                    .setHistoryBytes(all.getHistoryBytes() + its.getHistoryBytes());
+            limits.setKeysMax(limits.getKeysMax() + its.getLimits().getKeysMax())
+                    .setBytesMax(limits.getBytesMax() + its.getLimits().getBytesMax())
+                    .setHistoryBytesMax(
+                            limits.getHistoryBytesMax() + its.getLimits().getHistoryBytesMax());
+        }
+        return all;
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Usage;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
@@ -102,6 +103,7 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
+            case Command.ChangePlacement(PlacementChange.DeletePartitions _) -> Need.NOTHING;
             // These commands delete the keys of expired leases, and recording those deletes takes
             // space. But the same commands also free space, by purging the rows of deleted
             // keyspaces. So they are allowed on a full disk while a purge is pending.

@@ -15,8 +15,10 @@ import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.forward.MemberForwarder;
 import io.quorate.api.forward.ReplicaForwarder;
+import io.quorate.api.partition.PartitionRouter;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.AccessControl.Port;
+import io.quorate.call.GrpcErrors;
 import io.quorate.call.SilentCallListener;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
@@ -86,7 +88,14 @@ public final class TestDispatcher {
                                 () -> Zones.NONE),
                         List.of());
         router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> true, () -> {}));
-        return new Dispatcher(checks, access, router);
+        var partitions =
+                new PartitionRouter(
+                        () -> Directory.EMPTY,
+                        new InnerCalls(loop, router),
+                        1,
+                        new NodeId("n2"),
+                        new GrpcErrors(TestPeers.directory()));
+        return new Dispatcher(checks, access, router, partitions);
     }
 
     /** Starts a call through a dispatcher, which hands it to this handler if it accepts it. */

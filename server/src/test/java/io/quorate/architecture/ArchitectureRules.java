@@ -65,6 +65,7 @@ final class ArchitectureRules {
         "api.forward..",
         "api",
         "api.group..",
+        "api.partition..",
         "api.kv..",
         "api.lock..",
         "api.watch..",

@@ -2,9 +2,11 @@ package io.quorate.client;
 
 import io.quorate.client.internal.route.RoutedCall;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A watch whose updates are queued until the user's code takes them. The watch pauses its stream
@@ -12,11 +14,15 @@ import java.util.function.Function;
  */
 final class BufferedWatch implements WatchCall.Sink {
 
+    /** An update and, across partitions, the token that follows it. */
+    record Queued(WatchUpdate update, Optional<Supplier<Token>> token) {}
+
     /** How many bytes may wait before the watch stops asking for more. */
     private static final long BYTES_MAX = 4L << 20;
 
-    private final Consumer<WatchUpdate> onUpdate;
+    private final Consumer<Queued> onUpdate;
     private final Consumer<KvException> onEnd;
+    private volatile Optional<Supplier<Token>> token = Optional.empty();
     private final AtomicLong bytes = new AtomicLong();
     private volatile RoutedCall<WatchCall> call;
 
@@ -24,7 +30,7 @@ final class BufferedWatch implements WatchCall.Sink {
      * Creates a watch. {@code onUpdate} and {@code onEnd} are called on the event loop, and queue
      * their argument for the user's code.
      */
-    BufferedWatch(Consumer<WatchUpdate> onUpdate, Consumer<KvException> onEnd) {
+    BufferedWatch(Consumer<Queued> onUpdate, Consumer<KvException> onEnd) {
         this.onUpdate = onUpdate;
         this.onEnd = onEnd;
     }
@@ -36,8 +42,27 @@ final class BufferedWatch implements WatchCall.Sink {
 
     @Override
     public void updated(WatchUpdate update) {
-        bytes.addAndGet(update.bytes());
-        onUpdate.accept(update);
+        queue(new Queued(update, Optional.empty()));
+    }
+
+    @Override
+    public void updated(WatchUpdate update, Supplier<Token> after) {
+        queue(new Queued(update, Optional.of(after)));
+    }
+
+    private void queue(Queued next) {
+        bytes.addAndGet(next.update().bytes());
+        onUpdate.accept(next);
+    }
+
+    /** Returns an update for the user's code. From now on, {@link #token} covers it. */
+    WatchUpdate show(Queued next) {
+        token = next.token();
+        return next.update();
+    }
+
+    Optional<Token> token() {
+        return token.map(Supplier::get);
     }
 
     @Override

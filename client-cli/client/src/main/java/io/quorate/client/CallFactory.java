@@ -17,6 +17,7 @@ import io.quorate.client.internal.call.MemberRequest;
 import io.quorate.client.internal.call.PipelineStreams;
 import io.quorate.client.internal.call.Registration;
 import io.quorate.client.internal.call.ResponseHandler;
+import io.quorate.client.internal.route.CallKeys;
 import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.client.internal.route.GroupRegistrations;
 import io.quorate.client.internal.route.RoutedCall;
@@ -29,6 +30,7 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UpdateRequest;
 
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -101,7 +103,7 @@ record CallFactory(
                 leg ->
                         new RingCall<>(
                                 leg, CallKind.WRITE, KvMethod.UPDATE, request, options, decoder);
-        return routed(RoutingMode.GUESSED, Optional.empty(), maker, decoder);
+        return routed(RoutingMode.GUESSED, CallKeys.ANY, Optional.empty(), maker, decoder);
     }
 
     LoopTask txn(Txn txn, Completion<? super TxnResult> completion) {
@@ -133,7 +135,7 @@ record CallFactory(
         Function<GroupLeg, RangeCall> maker =
                 leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink);
         Consumer<Failure> failed = why -> sink.failed(KvException.of(why));
-        return lookedUp(RoutingMode.GUESSED, Optional.empty(), maker, failed);
+        return lookedUp(RoutingMode.GUESSED, keysOf(request), Optional.empty(), maker, failed);
     }
 
     private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
@@ -168,6 +170,8 @@ record CallFactory(
         boolean isNumbered = kind == CallKind.WRITE && registrations.isPresent();
         Function<GroupLeg, LoopTask> maker =
                 leg -> {
+                    if (leg.spread().isPresent())
+                        return acrossPartitions(leg, kind, verb, request, caller);
                     if (isNumbered) return numbered(leg, verb, request, caller);
                     if (pipeline.isEmpty() && leg.group().isRing()) return inRing.apply(leg);
                     return inGroup(leg, kind, verb, request, leg.ending(caller));
@@ -175,8 +179,46 @@ record CallFactory(
         // Exactly-once writes wait until the client knows the group and has registered with it.
         // Reads in a pipeline wait for that too, so that they do not overtake an earlier write.
         return isNumbered || pipeline.isPresent()
-                ? routed(RoutingMode.KNOWN, registrations, maker, caller)
-                : routed(RoutingMode.GUESSED, Optional.empty(), maker, caller);
+                ? routed(RoutingMode.KNOWN, keysOf(request), registrations, maker, caller)
+                : routed(RoutingMode.GUESSED, keysOf(request), Optional.empty(), maker, caller);
+    }
+
+    /**
+     * A delete across partitions is no single write, so it has no number and no place in a
+     * pipeline.
+     */
+    private <Q extends MessageLite, R> LoopTask acrossPartitions(
+            GroupLeg leg,
+            CallKind kind,
+            KvMethod<Q, R> verb,
+            Q request,
+            ResponseHandler<R> caller) {
+        GroupLeg.Spread spread = leg.spread().orElseThrow();
+        if (request instanceof TxnRequest)
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, spread.partitioner().whyNoTxn(spread.partitions()));
+        if (pipeline.isPresent())
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, "an operation of a pipeline cannot span partitions");
+        return leg.call(kind, verb.method(), request, leg.ending(caller));
+    }
+
+    /**
+     * The partitions of a request's keys. A request without keys goes to that of the options' key.
+     */
+    CallKeys keysOf(MessageLite request) {
+        return partitioner -> {
+            BitSet found = partitioner.ofRequest(request);
+            return found.isEmpty() ? ownPartition().in(partitioner) : found;
+        };
+    }
+
+    private CallKeys ownPartition() {
+        return partitioner -> {
+            var found = new BitSet();
+            options.partitionKey().ifPresent(key -> found.set(partitioner.ofKey(key.byteString())));
+            return found;
+        };
     }
 
     private <Q extends MessageLite, R> LoopTask numbered(
@@ -236,7 +278,7 @@ record CallFactory(
                     return new MemberRequest<>(
                             leg.group(), deadline, id, address, method, request, caller);
                 };
-        return lookedUp(RoutingMode.KNOWN, Optional.empty(), maker, caller::failed);
+        return lookedUp(RoutingMode.KNOWN, CallKeys.ANY, Optional.empty(), maker, caller::failed);
     }
 
     /**
@@ -261,7 +303,9 @@ record CallFactory(
                     ResponseHandler<R> caller = decoder(method, reader, end);
                     Function<GroupLeg, LoopTask> maker =
                             leg -> leg.call(kind, method, request, leg.ending(caller));
-                    return routed(mode, Optional.empty(), maker, caller);
+                    CallKeys keys =
+                            mode == RoutingMode.BY_DIRECTORY ? CallKeys.ANY : keysOf(request);
+                    return routed(mode, keys, Optional.empty(), maker, caller);
                 });
     }
 
@@ -273,7 +317,8 @@ record CallFactory(
         ResponseHandler<R> caller = decoder(method, reader, future);
         Function<GroupLeg, LoopTask> maker =
                 leg -> leg.call(CallKind.WRITE_ONCE, method, request, caller).asBackground();
-        future.begin(core, routed(RoutingMode.KNOWN, Optional.empty(), maker, caller));
+        future.begin(
+                core, routed(RoutingMode.KNOWN, keysOf(request), Optional.empty(), maker, caller));
         return future;
     }
 
@@ -288,7 +333,8 @@ record CallFactory(
     private LoopTask reach(
             RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> caller) {
         Function<GroupLeg, LoopTask> maker = leg -> new Reached(leg.group().number, caller);
-        return lookedUp(mode, with, maker, why -> caller.failed(KvException.of(why)));
+        CallKeys keys = with.isPresent() ? CallKeys.ANY : ownPartition();
+        return lookedUp(mode, keys, with, maker, why -> caller.failed(KvException.of(why)));
     }
 
     /** A call that sends nothing, and only reports the group that it was routed to. */
@@ -318,13 +364,14 @@ record CallFactory(
      */
     LoopTask routed(
             RoutingMode mode,
+            CallKeys keys,
             Optional<GroupRegistrations> with,
             Function<GroupLeg, LoopTask> maker,
             ResponseHandler<?> caller) {
         boolean isDirect =
                 options.group().orElse(0) == Groups.FIRST
                         && (registrations.isEmpty() || registrations.get().isInFirst());
-        if (!isDirect) return lookedUp(mode, with, maker, caller::failed);
+        if (!isDirect) return lookedUp(mode, keys, with, maker, caller::failed);
         long deadline = System.nanoTime() + options.timeoutNanos();
         Optional<Registration> registration = with.flatMap(GroupRegistrations::inFirst);
         try {
@@ -341,6 +388,7 @@ record CallFactory(
      */
     <C extends LoopTask> RoutedCall<C> lookedUp(
             RoutingMode mode,
+            CallKeys keys,
             Optional<GroupRegistrations> with,
             Function<GroupLeg, C> maker,
             Consumer<Failure> failed) {
@@ -354,7 +402,15 @@ record CallFactory(
                     }
                 };
         return new RoutedCall<>(
-                core, options.keyspace(), options.group(), deadline, mode, with, guarded, failed);
+                core,
+                options.keyspace(),
+                options.group(),
+                deadline,
+                mode,
+                keys,
+                with,
+                guarded,
+                failed);
     }
 
     private CallKind readKind() {

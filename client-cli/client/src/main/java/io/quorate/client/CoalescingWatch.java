@@ -136,7 +136,16 @@ public final class CoalescingWatch implements AutoCloseable {
         if (page.last())
             goOnWith(
                     new Source.Changes(
-                            new Watch().begin(to -> WatchCall.after(header, client, query, to))));
+                            pages.token()
+                                    .map(token -> client.resumeWatch(query.from(0), token))
+                                    .orElseGet(
+                                            () ->
+                                                    new Watch()
+                                                            .begin(
+                                                                    to ->
+                                                                            WatchCall.after(
+                                                                                    header, client,
+                                                                                    query, to)))));
         return Optional.of(
                 new CoalescedUpdate.State(
                         header.node(), header.revision(), page.kvs(), isFirst, page.last()));

@@ -28,14 +28,21 @@ public final class Groups {
     }
 
     /**
-     * The number of a keyspace's group.
+     * The number of a keyspace's group. For a partitioned one, ask {@link KvClient#partitionOf}.
      *
      * @throws KvException with {@code KEYSPACE_NOT_FOUND} if there is no such keyspace
      */
     public int of(String keyspace) {
         Duration timeout = Duration.ofNanos(client.options().timeoutNanos());
         var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
-        return client.with(options).calls.reach(RoutingMode.EXISTING, Optional.empty()).await();
+        KvClient there = client.with(options);
+        return client.options()
+                .partitionKey()
+                .map(there::partitionOf)
+                .orElse(there)
+                .calls
+                .reach(RoutingMode.EXISTING, Optional.empty())
+                .await();
     }
 
     /**

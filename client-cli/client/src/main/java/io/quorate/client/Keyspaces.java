@@ -102,6 +102,32 @@ public final class Keyspaces {
     }
 
     /**
+     * Creates a keyspace that is spread over several placed groups, by a hash of its keys. Its
+     * limits are divided among them. Returns once all accept writes.
+     *
+     * @param count how many partitions it has, from 2 to 128. That cannot be changed later
+     * @param depth keys that are equal up to their n-th slash stay together; 0: the whole key
+     *     counts
+     * @param settings without a number of copies, each partition has three
+     * @throws DoneException if the keyspace was created, but a group had no leader in time
+     */
+    public KeyspaceState createPartitioned(
+            String name, KeyspaceLimits limits, int count, int depth, TenantSettings settings) {
+        long deadline = System.nanoTime() + client.options().timeoutNanos();
+        var request =
+                CreatePlacedKeyspaceRequest.newBuilder()
+                        .setKeyspace(creation(name, limits))
+                        .setEngine(settings.engine())
+                        .setCopies(settings.copies().orElse(0));
+        request.getKeyspaceBuilder()
+                .getLimitsBuilder()
+                .setHistoryBytesMax(settings.historyBytesMax());
+        request.getPartitioningBuilder().setCount(count).setDepth(depth);
+        KeyspaceState made = created(KeyspacesGrpc.getCreatePlacedMethod(), request.build());
+        return served(made, deadline);
+    }
+
+    /**
      * Like {@link #createTenant} and then {@link #beginLoad}, in one step. So the keyspace is never
      * open before its load is finished.
      */
@@ -195,12 +221,17 @@ public final class Keyspaces {
     }
 
     private KeyspaceState onceServed(KeyspaceState made, long deadline) {
+        var unused = served(made, deadline);
+        return made;
+    }
+
+    /** Waits until a new keyspace answers, and returns how it describes itself. */
+    private KeyspaceState served(KeyspaceState made, long deadline) {
         String name = made.keyspace().name();
         int group = made.keyspace().group();
         try {
             KvClient timed = client.withTimeoutNanos(deadline - System.nanoTime());
-            timed.inGroup(group).keyspaces().describe(name);
-            return made;
+            return timed.inGroup(group).keyspaces().state(name);
         } catch (KvException why) {
             String facts =
                     "the keyspace exists, and its group "
@@ -224,16 +255,24 @@ public final class Keyspaces {
 
     private <Q extends MessageLite> KeyspaceState created(
             MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
-        var made = directory.request(CallKind.WRITE, method, request, Keyspaces::state).await();
-        Keyspace keyspace = made.keyspace();
+        var made =
+                directory
+                        .request(
+                                CallKind.WRITE,
+                                method,
+                                request,
+                                response -> Reply.of(response.getHeader(), response))
+                        .await();
+        io.quorate.v1.Keyspace keyspace = made.value().getKeyspace();
         var route =
                 KeyspaceRoute.newBuilder()
-                        .setKeyspace(keyspace.name())
-                        .setGroup(keyspace.group())
-                        .setQuorum(keyspace.ring().isPresent())
+                        .setKeyspace(keyspace.getName())
+                        .setGroup(keyspace.getGroup())
+                        .setQuorum(keyspace.hasRing())
+                        .setPartitioning(keyspace.getPartitioning())
                         .build();
         client.execute(() -> client.core.routes.learn(route));
-        return made;
+        return state(made.value());
     }
 
     /** Lists all keyspaces. */
@@ -252,7 +291,8 @@ public final class Keyspaces {
 
     /**
      * Prepares a request for the description of the client's own keyspace. The request goes to the
-     * keyspace's group if the client has that group cached, and otherwise to the metadata group.
+     * keyspace's group if the client has that group cached, and otherwise to the metadata group. Of
+     * a partitioned keyspace, it describes the client's partition.
      */
     PreparedCall<KeyspaceResult> describeOwn() {
         return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));
@@ -264,13 +304,18 @@ public final class Keyspaces {
 
     private <T extends CallResult> PreparedCall<T> described(
             RoutingMode mode, String name, Function<KeyspaceResponse, T> reader) {
-        var request = DescribeKeyspaceRequest.newBuilder().setName(name).build();
+        var request = DescribeKeyspaceRequest.newBuilder().setName(name);
+        if (mode == RoutingMode.GUESSED && client.options().partitionKey().isPresent())
+            request.getContextBuilder().setInPartition(true);
         var method = KeyspacesGrpc.getDescribeMethod();
         CallFactory calls = client.keyspace(name).calls;
-        return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request, reader);
+        return calls.request(mode, CallKind.LINEARIZABLE_READ, method, request.build(), reader);
     }
 
-    /** Describes one keyspace, with the size of its history and the progress of its load. */
+    /**
+     * Describes one keyspace, with the size of its history, the progress of its load, and its
+     * partitions.
+     */
     public KeyspaceState state(String name) {
         return described(RoutingMode.BY_DIRECTORY, name, Keyspaces::state).await();
     }
@@ -286,7 +331,23 @@ public final class Keyspaces {
                 keyspace(keyspace),
                 keyspace.getHistoryBytes(),
                 keyspace.getLimits().getHistoryBytesMax(),
-                keyspace.hasLoading() ? Optional.of(progress) : Optional.empty());
+                keyspace.hasLoading() ? Optional.of(progress) : Optional.empty(),
+                partitions(keyspace));
+    }
+
+    private static Optional<Partitions> partitions(io.quorate.v1.Keyspace keyspace) {
+        if (keyspace.getPartitionsCount() == 0) return Optional.empty();
+        List<Partitions.Partition> all =
+                keyspace.getPartitionsList().stream()
+                        .map(
+                                its ->
+                                        new Partitions.Partition(
+                                                its.getGroup(),
+                                                its.getKeys(),
+                                                its.getBytes(),
+                                                its.getRevision()))
+                        .toList();
+        return Optional.of(new Partitions(keyspace.getPartitioning().getDepth(), all));
     }
 
     /**

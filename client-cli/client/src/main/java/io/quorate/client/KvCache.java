@@ -70,8 +70,14 @@ public final class KvCache implements AutoCloseable {
         if (bytesMax < 1) throw KvException.invalid("a cache has at least 1 byte, not " + bytesMax);
         if (prefix.size() > Limits.KEY_BYTES_MAX)
             throw KvException.invalid("a prefix has at most " + Limits.KEY_BYTES_MAX + " bytes");
-        KvClient latest = client.linearizable();
-        if (latest.keyspaces().describeOwn().await().keyspace().ring().isPresent())
+        KvClient latest = client.linearizable().partitionOf(prefix);
+        KeyspaceState state =
+                latest.keyspaces().state(MultiTxn.nameOf(client.options().keyspace()));
+        if (state.partitions().filter(its -> !its.areTogether(Keys.prefix(prefix))).isPresent())
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED,
+                    "a cache cannot span partitions: give it a prefix with a whole partition key");
+        if (state.keyspace().ring().isPresent())
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "a quorum keyspace has no watches, and so no cache");
         var keys = new CachedKeys(staleness);

@@ -330,7 +330,22 @@ public final class KvClient implements Kv, AutoCloseable {
      * that the watch has begun. Close the subscription after use.
      */
     public WatchSubscription watch(WatchQuery query, WatchListener listener) {
-        return new WatchSubscription(this, query, listener);
+        return new WatchSubscription(this, sink -> WatchCall.of(this, query, sink), listener);
+    }
+
+    /**
+     * Watches the changes of a partitioned keyspace after a token, and returns at once. The token
+     * comes from {@link Watch#token} or {@link RangePages#token}.
+     */
+    public Watch resumeWatch(WatchQuery query, Token after) {
+        core.loop.checkNotOnLoop();
+        return new Watch().begin(sink -> WatchCall.after(after, this, query, sink));
+    }
+
+    /** Like {@link #resumeWatch(WatchQuery, Token)}, with a listener. */
+    public WatchSubscription resumeWatch(WatchQuery query, Token after, WatchListener listener) {
+        return new WatchSubscription(
+                this, sink -> WatchCall.after(after, this, query, sink), listener);
     }
 
     /**
@@ -400,6 +415,14 @@ public final class KvClient implements Kv, AutoCloseable {
      */
     public KvClient keyspace(String name) {
         return with(options.withKeyspace(name));
+    }
+
+    /**
+     * A view of this client whose calls for leases, compaction and digests go to the partition that
+     * holds a key. In a keyspace without partitions, it is like this client.
+     */
+    public KvClient partitionOf(Bytes key) {
+        return with(options.withPartitionKey(key));
     }
 
     /**

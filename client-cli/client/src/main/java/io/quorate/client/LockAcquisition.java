@@ -75,7 +75,9 @@ final class LockAcquisition {
     private boolean hasBegunAgain;
 
     private LockAcquisition(KvClient client, Spec spec) {
-        this.client = client;
+        this.client =
+                client.partitionOf(
+                        Bytes.of(spec.name().byteString().concat(ByteString.copyFromUtf8("/"))));
         this.spec = spec;
         this.endsNanos =
                 spec.timeout().map(TimeUnit.NANOSECONDS::convert).map(n -> System.nanoTime() + n);

@@ -8,14 +8,15 @@ import io.quorate.client.internal.call.CallerTask;
 import io.quorate.client.internal.call.Failures;
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.call.ResponseHandler;
+import io.quorate.client.internal.route.CallKeys;
 import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.MultiTxnPart;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.MultiTxnResponse;
 import io.quorate.v1.RequestContext;
 
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,16 +88,37 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
     private void send() {
         boolean hasRing =
                 groups.values().stream().anyMatch(group -> core.routes.group(group).isRing());
-        int coordinator = hasRing ? Groups.FIRST : Collections.min(groups.values());
+        int coordinator =
+                hasRing
+                        ? Groups.FIRST
+                        : request.getPartsList().stream()
+                                .mapToInt(this::lowestGroup)
+                                .min()
+                                .orElseThrow();
         long leftNanos = deadlineNanos - System.nanoTime();
         RequestOptions there = calls.options().withGroup(coordinator).withTimeoutNanos(leftNanos);
         CallFactory inGroup = calls.with(there, calls.registrations());
         Function<GroupLeg, LoopTask> maker = leg -> call(leg, there.context());
         try {
-            start(inGroup.routed(RoutingMode.KNOWN, calls.registrations(), maker, decoder));
+            start(
+                    inGroup.routed(
+                            RoutingMode.KNOWN,
+                            CallKeys.ANY,
+                            calls.registrations(),
+                            maker,
+                            decoder));
         } catch (KvException notSent) {
             caller.failed(notSent);
         }
+    }
+
+    private int lowestGroup(MultiTxnPart part) {
+        int first = groups.get(part.getKeyspace());
+        return first
+                + core.routes
+                        .partitioner(first)
+                        .map(its -> Math.max(0, its.ofRequest(part.getTxn()).nextSetBit(0)))
+                        .orElse(0);
     }
 
     private LoopTask call(GroupLeg leg, RequestContext context) {

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
@@ -18,12 +20,14 @@ public final class MultiTxnResult implements CallResult {
     public record FailedCompare(String keyspace, int index, Compare compare) {}
 
     private final Header header;
+    private final ByteString sessionToken;
     private final Optional<FailedCompare> failed;
     private final Map<String, Header> headers = new LinkedHashMap<>();
     private final Map<String, TxnResult> parts = new LinkedHashMap<>();
 
     MultiTxnResult(MultiTxn txn, MultiTxnResponse response) {
         this.header = Wire.header(response.getHeader());
+        this.sessionToken = response.getHeader().getSessionToken();
         for (int i = 0; i < response.getPartsCount(); i++) {
             String keyspace = txn.parts().get(i).keyspace();
             TxnResult part = TxnWire.result(response.getParts(i));
@@ -47,6 +51,11 @@ public final class MultiTxnResult implements CallResult {
         return header;
     }
 
+    /** The session's token, with the revision in each group. A part may have had several. */
+    Token sessionToken() {
+        return Token.of(sessionToken);
+    }
+
     /** Whether all compares held, so that all parts are done. */
     public boolean succeeded() {
         return failed.isEmpty();
@@ -60,7 +69,8 @@ public final class MultiTxnResult implements CallResult {
     /**
      * The header of each part by keyspace, in the order of the parts. A header has the revision
      * that its part wrote. If the part changed nothing, the header has the revision that the part
-     * read. After a failed compare, only that compare's keyspace is present.
+     * read. After a failed compare, only that compare's keyspace is present. A part in several
+     * partitions has the header of the lowest.
      */
     public Map<String, Header> headers() {
         return Collections.unmodifiableMap(headers);

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.ClientCall;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Failure;
@@ -28,6 +30,9 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
         /** Called when the range starts or restarts. Discard all pages received so far. */
         default void begun() {}
+
+        /** Receives the revisions of a range across partitions, before each page. */
+        default void revisions(ByteString token) {}
 
         /**
          * Receives a page. Returns true if the page was passed on to the application; the range
@@ -85,6 +90,8 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     public void onMessage(RangeResponse message) {
         if (isAbandoned) return;
         newest = Wire.page(message);
+        progress.arrived(message.getHeader().getRevisions());
+        sink.revisions(message.getHeader().getRevisions());
         Optional<RangePage> unseen = progress.unseen(newest);
         isPageWanted = false;
         boolean isWithCaller = unseen.isPresent() && sink.page(unseen.get());

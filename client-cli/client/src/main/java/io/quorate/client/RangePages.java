@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.client.internal.route.RoutedCall;
 
 import java.util.Iterator;
@@ -11,9 +13,9 @@ import java.util.function.Consumer;
 
 /**
  * Reads a range page by page. At most one unread page is buffered, so the range may have any size.
- * All pages show the same revision. The call's timeout applies to each page separately, and does
- * not count the time that the caller spends on a page. Not thread-safe. Close this iterator if you
- * stop before the last page.
+ * All pages show the same revision of each partition. The call's timeout applies to each page
+ * separately, and does not count the time that the caller spends on a page. Not thread-safe. Close
+ * this iterator if you stop before the last page.
  */
 public final class RangePages implements Iterator<RangePage>, AutoCloseable {
 
@@ -30,6 +32,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     private final RoutedCall<RangeCall> call;
     private Optional<Signal> ahead = Optional.empty();
     private boolean pageIsWanted;
+    private volatile ByteString revisions = ByteString.EMPTY;
 
     /** Begins the read. {@code seen} gets each page before the reader does. */
     RangePages(KvClient client, RangeQuery query, Consumer<RangePage> seen) {
@@ -41,6 +44,11 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
 
     private RangeCall.Sink sink(Consumer<RangePage> seen) {
         return new RangeCall.Sink() {
+            @Override
+            public void revisions(ByteString token) {
+                revisions = token;
+            }
+
             @Override
             public boolean page(RangePage page) {
                 seen.accept(page);
@@ -92,6 +100,14 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
         if (pageIsWanted) call.onCurrentLeg(range -> range.wantPage(timeoutNanos));
         pageIsWanted = false;
         return CallFutures.uninterruptibly(signals::take, call::cancelFromOutside);
+    }
+
+    /**
+     * For a range across partitions, once it has a page: the revision that it shows of each. {@link
+     * KvClient#resumeWatch} goes on from there. Empty for other ranges.
+     */
+    public Optional<Token> token() {
+        return Optional.of(revisions).filter(token -> !token.isEmpty()).map(Token::of);
     }
 
     /** Cancels the range read. Does nothing if the read has already ended. */

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RangeOrder;
 import io.quorate.v1.RangeRequest;
@@ -20,6 +22,7 @@ final class RangeProgress {
     private final boolean isInKeyOrder;
     private Optional<Header> first = Optional.empty();
     private Bytes lastKey = Bytes.EMPTY;
+    private ByteString revisions = ByteString.EMPTY;
     private long keys;
     private long repeatedKeys;
     private boolean isResumed;
@@ -35,6 +38,11 @@ final class RangeProgress {
         return first.isPresent();
     }
 
+    /** Records the revisions of a page, which has them only across partitions. */
+    void arrived(ByteString ofPartitions) {
+        revisions = ofPartitions;
+    }
+
     /** Records that the caller has received a page. A key with siblings counts once. */
     void delivered(RangePage page) {
         if (first.isEmpty()) first = Optional.of(page.header());
@@ -48,10 +56,13 @@ final class RangeProgress {
     RangeRequest nextRequest() {
         if (first.isEmpty()) return whole;
         RangeRequest.Builder rest = whole.toBuilder();
-        if (first.get().quorum().isEmpty()) {
+        if (!revisions.isEmpty()) {
+            rest.getContextBuilder().setRevisions(revisions);
+        } else if (first.get().quorum().isEmpty()) {
             rest.setContext(
                     RequestContext.newBuilder()
                             .setKeyspace(whole.getContext().getKeyspace())
+                            .setKnowsPartitions(true)
                             .setLevel(ConsistencyLevel.AT_REVISION)
                             .setAtRevision(first.get().revision()));
         }

@@ -26,7 +26,8 @@ public final class RequestOptions {
                     Optional.empty(),
                     OptionalInt.empty(),
                     Optional.empty(),
-                    MemberLinks.ANY);
+                    MemberLinks.ANY,
+                    Optional.empty());
 
     private final Duration timeout;
     private final Optional<Consistency> consistency;
@@ -35,6 +36,7 @@ public final class RequestOptions {
     private final OptionalInt group;
     private final Optional<io.quorate.v1.QuorumOptions> quorum;
     private final String member;
+    private final Optional<Bytes> partitionKey;
     private final RequestContext context;
 
     /** The last result of {@link #inRing}, which calls with the same time left share. */
@@ -47,7 +49,8 @@ public final class RequestOptions {
             Optional<Fence> fence,
             OptionalInt group,
             Optional<io.quorate.v1.QuorumOptions> quorum,
-            String member) {
+            String member,
+            Optional<Bytes> partitionKey) {
         if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
                     "a timeout is from 1 ms to 24 h, not " + timeout.toNanos() + " ns");
@@ -59,6 +62,7 @@ public final class RequestOptions {
         this.group = group;
         this.quorum = quorum;
         this.member = member;
+        this.partitionKey = partitionKey;
         var asked = RequestContext.newBuilder().setKeyspace(keyspace);
         ask(asked, consistency(), timeout);
         quorum.ifPresent(asked::setQuorum);
@@ -73,9 +77,12 @@ public final class RequestOptions {
         } else if (consistency instanceof Consistency.Eventual) {
             context.setLevel(ConsistencyLevel.EVENTUAL);
         } else if (consistency instanceof Consistency.AtRevision at) {
-            context.setLevel(ConsistencyLevel.AT_REVISION).setAtRevision(at.revision());
+            context.setLevel(ConsistencyLevel.AT_REVISION)
+                    .setAtRevision(at.revision())
+                    .setKnowsPartitions(true);
         } else if (consistency instanceof Consistency.InSession session) {
             context.setLevel(ConsistencyLevel.SESSION)
+                    .setKnowsPartitions(true)
                     .setSessionToken(session.token().bytes())
                     .addAllGuarantees(Wire.guarantees(session.guarantees()))
                     .setWaitMs(timeout.toMillis());
@@ -94,7 +101,8 @@ public final class RequestOptions {
 
     /** A copy with a timeout for the whole call, retries included. */
     public RequestOptions withTimeout(Duration timeout) {
-        return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, member);
+        return new RequestOptions(
+                timeout, consistency, keyspace, fence, group, quorum, member, partitionKey);
     }
 
     /** A copy with another timeout, clamped to the allowed range. */
@@ -106,12 +114,13 @@ public final class RequestOptions {
     /** A copy with a consistency level for reads; writes are always linearizable. */
     public RequestOptions withConsistency(Consistency level) {
         return new RequestOptions(
-                timeout, Optional.of(level), keyspace, fence, group, quorum, member);
+                timeout, Optional.of(level), keyspace, fence, group, quorum, member, partitionKey);
     }
 
     /** A copy for another keyspace; an empty name means the default one. */
     public RequestOptions withKeyspace(String name) {
-        return new RequestOptions(timeout, consistency, name, fence, group, quorum, member);
+        return new RequestOptions(
+                timeout, consistency, name, fence, group, quorum, member, partitionKey);
     }
 
     /**
@@ -120,7 +129,14 @@ public final class RequestOptions {
      */
     public RequestOptions withFence(Fence behind) {
         return new RequestOptions(
-                timeout, consistency, keyspace, Optional.of(behind), group, quorum, member);
+                timeout,
+                consistency,
+                keyspace,
+                Optional.of(behind),
+                group,
+                quorum,
+                member,
+                partitionKey);
     }
 
     /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes that set R or W. */
@@ -145,7 +161,8 @@ public final class RequestOptions {
         var rest = context.getQuorum().toBuilder().clearNoContext().build();
         // Even empty quorum options would make other kinds of keyspaces reject a write.
         var left = Optional.of(rest).filter(its -> its.getSerializedSize() > 0);
-        return new RequestOptions(timeout, consistency, keyspace, fence, group, left, member);
+        return new RequestOptions(
+                timeout, consistency, keyspace, fence, group, left, member, partitionKey);
     }
 
     /**
@@ -170,7 +187,14 @@ public final class RequestOptions {
 
     private RequestOptions with(io.quorate.v1.QuorumOptions other) {
         return new RequestOptions(
-                timeout, consistency, keyspace, fence, group, Optional.of(other), member);
+                timeout,
+                consistency,
+                keyspace,
+                fence,
+                group,
+                Optional.of(other),
+                member,
+                partitionKey);
     }
 
     /** The time limit of the whole call, in nanoseconds. */
@@ -191,12 +215,30 @@ public final class RequestOptions {
         if (number < Groups.FIRST)
             throw new IllegalArgumentException("groups are numbered from 1, not " + number);
         return new RequestOptions(
-                timeout, consistency, keyspace, fence, OptionalInt.of(number), quorum, member);
+                timeout,
+                consistency,
+                keyspace,
+                fence,
+                OptionalInt.of(number),
+                quorum,
+                member,
+                partitionKey);
     }
 
     /** A copy in which only this member may answer member-specific calls, such as status calls. */
     RequestOptions withMember(String id) {
-        return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, id);
+        return new RequestOptions(
+                timeout, consistency, keyspace, fence, group, quorum, id, partitionKey);
+    }
+
+    /** A copy whose calls without keys go to the partition of this key. */
+    RequestOptions withPartitionKey(Bytes key) {
+        return new RequestOptions(
+                timeout, consistency, keyspace, fence, group, quorum, member, Optional.of(key));
+    }
+
+    Optional<Bytes> partitionKey() {
+        return partitionKey;
     }
 
     /** The id of the member that must answer a member-specific call, or {@link MemberLinks#ANY}. */

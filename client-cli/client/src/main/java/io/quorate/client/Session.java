@@ -116,8 +116,21 @@ public final class Session implements Kv {
     }
 
     private void readAt(Header header) {
-        if (header.quorum().isPresent()) inRing(header);
+        if (hasNoRevision(header)) mergeToken(header);
         else floors.updateAndGet(mine -> mine.afterRead(header.place()));
+    }
+
+    /**
+     * Whether a response is from a quorum keyspace, or from several partitions. Only its token
+     * counts.
+     */
+    private static boolean hasNoRevision(Header header) {
+        return header.quorum().isPresent()
+                || (header.revision() == 0
+                        && header.term() == 0
+                        && header.level()
+                                .filter(Consistency.InSession.class::isInstance)
+                                .isPresent());
     }
 
     private void met(String keyspace, Header header) {
@@ -180,7 +193,7 @@ public final class Session implements Kv {
     }
 
     private void wrote(CallResult response) {
-        if (response.header().quorum().isPresent()) inRing(response.header());
+        if (hasNoRevision(response.header())) mergeToken(response.header());
         else wroteAt(response.header().place());
     }
 
@@ -194,10 +207,10 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges the token from a quorum keyspace's response into the session's token. The member must
+     * Merges the token from a response without a revision into the session's token. The member must
      * supply the token, because only the member knows which writes the response depends on.
      */
-    private void inRing(Header header) {
+    private void mergeToken(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
             floors.updateAndGet(mine -> following(mine, after.token().floors()));
         }
@@ -268,7 +281,7 @@ public final class Session implements Kv {
             // A write may take effect despite an error. If so, record it: later reads must show it.
             @Override
             public void failed(KvException why) {
-                if (why.ofRing().isPresent()) inRing(why.ofRing().get());
+                if (why.ofRing().isPresent()) mergeToken(why.ofRing().get());
                 else why.receipt().ifPresent(Session.this::wroteWithoutResponse);
                 then.failed(why);
             }
@@ -461,6 +474,8 @@ public final class Session implements Kv {
             readAt(part);
             wroteAt(part.place());
         }
+        Floors met = result.sessionToken().floors();
+        floors.updateAndGet(mine -> following(mine, met));
     }
 
     /** Records a delete as a write or, if it found no key, as a read. */

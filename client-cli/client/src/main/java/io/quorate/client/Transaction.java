@@ -124,11 +124,27 @@ public final class Transaction {
         Kv first = stores.apply(parts.get(0).keyspace());
         try {
             return parts.size() == 1
-                    ? first.txn(parts.get(0).txn()).succeeded()
+                    ? commitOne(first, parts.get(0))
                     : first.txn(new MultiTxn(parts)).succeeded();
         } catch (NotDoneException why) {
             if (why.reason() == Reason.TXN_ABORTED) return false;
             throw why;
+        }
+    }
+
+    /**
+     * Commits the only part. If its keys are in several partitions, a plain transaction is refused.
+     */
+    private static boolean commitOne(Kv store, MultiTxn.Part part) {
+        try {
+            return store.txn(part.txn()).succeeded();
+        } catch (NotDoneException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+            try {
+                return store.txn(new MultiTxn(List.of(part))).succeeded();
+            } catch (NotDoneException again) {
+                throw again.reason() == Reason.UNSUPPORTED ? why : again;
+            }
         }
     }
 

@@ -11,15 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A stream of the changes to some keys, in revision order. If a connection or a member fails, the
- * watch continues at another member. No change is missed, repeated or reordered. The watch buffers
- * a few MiB of updates until the caller takes them. When the buffer is full, the member pauses only
- * this watch. Use it from one thread; any thread may call {@link #close}.
+ * A stream of the changes to some keys, in revision order. Across partitions, that order holds
+ * within each partition. If a connection or a member fails, the watch continues at another member.
+ * No change is missed, repeated or reordered. The watch buffers a few MiB of updates until the
+ * caller takes them. When the buffer is full, the member pauses only this watch. Use it from one
+ * thread; any thread may call {@link #close}.
  */
 public final class Watch implements AutoCloseable {
 
     private sealed interface Signal {
-        record Update(WatchUpdate update) implements Signal {}
+        record Update(BufferedWatch.Queued next) implements Signal {}
 
         record End(KvException why) implements Signal {}
     }
@@ -80,9 +81,18 @@ public final class Watch implements AutoCloseable {
             end = Optional.of(ended.why());
             throw ended.why().thrownHere();
         }
-        WatchUpdate update = ((Signal.Update) signal).update();
+        WatchUpdate update = watch.show(((Signal.Update) signal).next());
         watch.taken(update);
         return update;
+    }
+
+    /**
+     * For a watch across partitions: the token after the last update that the caller has taken.
+     * {@link KvClient#resumeWatch} goes on from it. Empty for other watches, which go on from a
+     * revision.
+     */
+    public Optional<Token> token() {
+        return watch.token();
     }
 
     /** Ends the watch. The caller can still take the updates that have already arrived. */

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Drives one {@link WatchMachine} over gRPC. The next response is requested only after the caller
@@ -43,6 +46,11 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     interface Sink {
 
         void updated(WatchUpdate update);
+
+        /** Receives an update of a watch across partitions, and the token that follows it. */
+        default void updated(WatchUpdate update, Supplier<Token> after) {
+            updated(update);
+        }
 
         /** Called when the stream breaks, unless its auth token expired. The watch may resume. */
         default void interrupted() {}
@@ -70,6 +78,13 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private boolean hasBegun;
 
     /**
+     * Present for a watch across partitions. The machine then sees only a count of its responses.
+     */
+    private Optional<PartitionChanges> partitions;
+
+    private long responses;
+
+    /**
      * A revision at which the watched keyspace existed. If a response shows a later creation
      * revision, the keyspace has been recreated.
      */
@@ -77,22 +92,33 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
 
     /** Creates a watch that uses the client's options, such as its keyspace. */
     static RoutedCall<WatchCall> of(KvClient client, WatchQuery query, Sink sink) {
-        return of(client, query, sink, Long.MAX_VALUE);
+        return of(client, query, Token.NONE, sink, Long.MAX_VALUE);
+    }
+
+    /** Watches a partitioned keyspace from just after the revisions of a token. */
+    static RoutedCall<WatchCall> after(Token token, KvClient client, WatchQuery query, Sink sink) {
+        if (token.floors().isNone()) throw KvException.invalid("the token names no revisions");
+        return of(client, query, token, sink, Long.MAX_VALUE);
     }
 
     /** Watches from just after a read's revision. Fails if the keyspace was recreated since. */
     static RoutedCall<WatchCall> after(Header read, KvClient client, WatchQuery query, Sink sink) {
         WatchQuery later = query.from(read.revision() + 1);
-        return of(client.inGroup(read.group()), later, sink, read.revision());
+        return of(client.inGroup(read.group()), later, Token.NONE, sink, read.revision());
     }
 
     private static RoutedCall<WatchCall> of(
-            KvClient client, WatchQuery query, Sink sink, long existedAt) {
-        WatchRequest request = Requests.watch(client.options().context(), query);
+            KvClient client, WatchQuery query, Token after, Sink sink, long existedAt) {
+        var context =
+                client.options().context().toBuilder()
+                        .setKnowsPartitions(true)
+                        .setRevisions(after.bytes());
+        WatchRequest request = Requests.watch(context.build(), query);
         Function<GroupLeg, WatchCall> maker =
                 leg -> new WatchCall(leg, query, request, sink, existedAt);
         Consumer<Failure> failed = why -> sink.ended(KvException.of(why));
-        return client.calls.lookedUp(RoutingMode.GUESSED, Optional.empty(), maker, failed);
+        return client.calls.lookedUp(
+                RoutingMode.GUESSED, client.calls.keysOf(request), Optional.empty(), maker, failed);
     }
 
     private WatchCall(
@@ -102,6 +128,10 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         this.leg = leg;
         this.routeCheck = new RouteCheck(core.routes);
         this.request = request;
+        this.partitions =
+                Optional.of(request.getContext().getRevisions())
+                        .filter(token -> !token.isEmpty())
+                        .map(PartitionChanges::new);
         this.machine =
                 new WatchMachine<>(
                         leg.group().routing,
@@ -164,7 +194,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         } else if (effect instanceof WatchEffect.Deliver<KeyChange> changes) {
             updated(changes.revision(), changes.events());
         } else if (effect instanceof WatchEffect.Progress<KeyChange> mark) {
-            updated(mark.through(), List.of());
+            if (partitions.isEmpty()) updated(mark.through(), List.of());
         } else if (effect instanceof WatchEffect.Fail<KeyChange> fail) {
             core.watches.remove(this);
             core.callEnded();
@@ -189,7 +219,10 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         }
         var opened = new Stream(core.links.to(to).forWatch(now), bearer.get(), now);
         stream = Optional.of(opened);
-        opened.begin(request.toBuilder().setFromRevision(from).build());
+        WatchRequest.Builder asked = request.toBuilder();
+        if (partitions.isEmpty()) asked.setFromRevision(from);
+        else asked.getContextBuilder().setRevisions(partitions.get().restart());
+        opened.begin(asked.build());
     }
 
     private final class Stream extends ClientCall.Listener<WatchResponse> {
@@ -257,7 +290,15 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             node = message.getHeader().getNode();
             core.routing.met(message.getHeader().getClusterId(), message.getHeader().getEpoch());
             if (sink.hasCapacity()) requestNext();
-            step(Wire.arrived(message));
+            if (message.getHeader().getRevisions().isEmpty()) step(Wire.arrived(message));
+            else arrivedFromPartition(message);
+        }
+
+        private void arrivedFromPartition(WatchResponse message) {
+            if (partitions.isEmpty())
+                partitions = Optional.of(new PartitionChanges(ByteString.EMPTY));
+            step(new WatchInput.Arrived<>(List.of(), ++responses));
+            if (!machine.isEnded()) partitions.get().arrived(message, sink::updated);
         }
 
         /** Runs on the event loop or, after a failed DNS lookup, on the resolver's thread. */

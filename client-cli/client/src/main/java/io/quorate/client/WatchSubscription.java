@@ -1,22 +1,36 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.route.RoutedCall;
+
+import java.util.Optional;
+import java.util.function.Function;
+
 /** A watch that passes its updates to a listener. Thread-safe. */
 public final class WatchSubscription implements AutoCloseable {
 
     private final WatchListener listener;
     private final BufferedWatch watch;
 
-    WatchSubscription(KvClient client, WatchQuery query, WatchListener listener) {
+    WatchSubscription(
+            KvClient client,
+            Function<WatchCall.Sink, RoutedCall<WatchCall>> call,
+            WatchListener listener) {
         this.listener = listener;
         var dispatcher =
                 new ListenerDispatcher(client.core.loop.callbacks, listener::ended, this::close);
         watch =
                 new BufferedWatch(
                         next -> dispatcher.dispatch(() -> deliver(next)), dispatcher::end);
-        watch.begin(sink -> WatchCall.of(client, query, sink));
+        watch.begin(call);
     }
 
-    private void deliver(WatchUpdate update) {
+    /** Like {@link Watch#token}. It covers the update that the listener has got last. */
+    public Optional<Token> token() {
+        return watch.token();
+    }
+
+    private void deliver(BufferedWatch.Queued next) {
+        WatchUpdate update = watch.show(next);
         listener.updated(update);
         watch.taken(update);
     }

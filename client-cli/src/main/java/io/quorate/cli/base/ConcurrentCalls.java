@@ -2,6 +2,7 @@ package io.quorate.cli.base;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -25,5 +26,16 @@ public final class ConcurrentCalls {
                         Gatherers.mapConcurrent(
                                 CALLS_MAX, each -> Map.entry(each, call.apply(each))))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** Like {@link #call}, for calls without a result. */
+    public static <A> void run(Collection<A> arguments, Consumer<A> call) {
+        var _ =
+                call(
+                        arguments,
+                        each -> {
+                            call.accept(each);
+                            return each;
+                        });
     }
 }

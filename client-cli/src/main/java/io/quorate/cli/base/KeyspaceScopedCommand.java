@@ -1,7 +1,9 @@
 package io.quorate.cli.base;
 
 import io.quorate.client.KvClient;
+import io.quorate.client.Partitions;
 
+import java.util.Optional;
 import java.util.Set;
 
 /** A subcommand that acts on the {@code --keyspace} keyspace, or on the group that hosts it. */
@@ -15,6 +17,14 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
     /** Whether {@code --keyspace} was typed, and not taken from the environment or a context. */
     public final boolean namesKeyspace() {
         return isGiven("--keyspace");
+    }
+
+    /** The partitions of the command's keyspace; empty if it has none. */
+    public final Optional<Partitions> partitions(KvClient client) {
+        String keyspace = globals().keyspace();
+        return keyspace.isEmpty()
+                ? Optional.empty()
+                : client.keyspaces().state(keyspace).partitions();
     }
 
     /** A client for the group of {@code --keyspace}, if given. Fails if the keyspace is unknown. */

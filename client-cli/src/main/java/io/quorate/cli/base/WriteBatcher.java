@@ -6,6 +6,7 @@ import io.quorate.client.Keys;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
 import io.quorate.client.Limits;
+import io.quorate.client.Partitions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
@@ -16,23 +17,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Batches any number of puts or deletes, in order, into as few transactions as limits allow. */
+/**
+ * Batches any number of puts or deletes, in order, into as few transactions as limits allow. In a
+ * partitioned keyspace, a batch is a transaction in each partition.
+ */
 public final class WriteBatcher {
 
     /** The largest batch, well below the transaction limit. A larger write is sent alone. */
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
-    private record Write(Txn.Operation operation, Consumer<TxnResult.Each> onResult) {}
+    private record Write(Bytes key, Txn.Operation operation, Consumer<TxnResult.Each> onResult) {}
 
     private final Kv store;
+    private final Supplier<Optional<Partitions>> partitions;
     private final Map<Bytes, Write> batch = new LinkedHashMap<>();
     private final AtomicLong count = new AtomicLong();
     private long batchBytes;
-    private Optional<Header> last = Optional.empty();
+    private volatile Optional<Header> last = Optional.empty();
+    private boolean isPartlyDone;
 
-    public WriteBatcher(Kv store) {
+    /** {@code partitions} is asked only if the keyspace refuses a transaction. */
+    public WriteBatcher(Kv store, Supplier<Optional<Partitions>> partitions) {
         this.store = store;
+        this.partitions = partitions;
     }
 
     public void put(Txn.Put put) {
@@ -50,7 +60,7 @@ public final class WriteBatcher {
 
     /** Sends the pending batch. Returns the last transaction's header; empty if there was none. */
     public Optional<Header> flush() {
-        if (!batch.isEmpty()) send(List.copyOf(batch.values()));
+        if (!batch.isEmpty()) sendAll(List.copyOf(batch.values()));
         batch.clear();
         batchBytes = 0;
         return last;
@@ -62,8 +72,27 @@ public final class WriteBatcher {
                 batch.size() == Limits.TXN_LIST_MAX || batchBytes + bytes > BATCH_BYTES_MAX;
         // A transaction cannot change a key twice, so a repeated key starts a new batch.
         if (isFull || batch.containsKey(key)) flush();
-        batch.put(key, new Write(write, onResult));
+        batch.put(key, new Write(key, write, onResult));
         batchBytes += bytes;
+    }
+
+    /** Whether a batch has failed that may be done in some of its partitions. */
+    public boolean isPartlyDone() {
+        return isPartlyDone;
+    }
+
+    private void sendAll(List<Write> writes) {
+        try {
+            send(writes);
+        } catch (KvException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+            Partitions spread = partitions.get().orElseThrow(() -> why);
+            Map<Integer, List<Write>> parts =
+                    writes.stream().collect(Collectors.groupingBy(write -> spread.of(write.key)));
+            isPartlyDone = true;
+            ConcurrentCalls.run(parts.keySet(), number -> send(parts.get(number)));
+            isPartlyDone = false;
+        }
     }
 
     private void send(List<Write> writes) {

@@ -12,7 +12,9 @@ import io.quorate.client.Ring;
 import picocli.CommandLine.Command;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "keyspace",
@@ -61,12 +63,43 @@ public final class KeyspaceCommand extends CommandGroup {
     @Command(
             name = "describe",
             description = "Shows what a keyspace holds, and its limits.",
-            footer = {"", "Examples:", "  kvctl keyspace describe orders"})
+            footer = {
+                "",
+                "For a partitioned keyspace it also counts each partition's writes for a second.",
+                "",
+                "Examples:",
+                "  kvctl keyspace describe orders"
+            })
     static final class Describe extends NamedKeyspaceCommand {
+
+        private static final Duration SAMPLE = Duration.ofSeconds(1);
+
+        private int describePartitions(KvClient client, KeyspaceState before) throws IOException {
+            long begunNanos = System.nanoTime();
+            LockSupport.parkNanos(SAMPLE.toNanos());
+            KeyspaceState after = client.keyspaces().state(name);
+            if (after.keyspace().id() != before.keyspace().id()) return run(client);
+            var report =
+                    PartitionReport.of(
+                            before.partitions().orElseThrow(),
+                            after.partitions().orElseThrow(),
+                            Duration.ofNanos(System.nanoTime() - begunNanos));
+            print(
+                    KeyspaceFormatter.describe(after),
+                    json -> {
+                        KeyspaceFormatter.fields(json, after);
+                        report.fields(json);
+                    });
+            if (!wantsJson()) report.table().print(streams());
+            streams().flush();
+            report.warnings().forEach(this::printNote);
+            return ExitCode.DONE;
+        }
 
         @Override
         protected int run(KvClient client) throws IOException {
             KeyspaceState state = client.keyspaces().state(name);
+            if (state.partitions().isPresent()) return describePartitions(client, state);
             if (state.keyspace().ring().isEmpty()) return KeyspaceFormatter.print(this, state);
             var result = new KeyspaceResult(state.header(), state.keyspace());
             KeyspaceFormatter.print(this, result);

@@ -6,6 +6,7 @@ import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.QuorumSettings;
+import io.quorate.client.TenantSettings;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ import java.util.Optional;
             "  kvctl keyspace create orders --max-keys 100000",
             "  kvctl keyspace create events --group new",
             "  kvctl keyspace create logs --group new --copies 3",
+            "  kvctl keyspace create users --partitions 32 --partition-depth 2",
             "  kvctl keyspace create shop --group new --max-bytes 8GiB --owner shop",
             "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2",
             "  kvctl keyspace create carts --replication quorum --replicas n1,n2",
@@ -100,6 +102,22 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
                             + " revisions and leases. Default: ${DEFAULT-VALUE}")
     private String group = "1";
 
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description =
+                    "Spread the keys over N groups, by a hash: 2 to 128, and about four for each"
+                            + " future member. Each has 3 copies by default.")
+    private Optional<Integer> partitions;
+
+    @Option(
+            names = "--partition-depth",
+            paramLabel = "D",
+            description =
+                    "Keys that are equal up to their D-th '/' share a partition, and so have"
+                            + " transactions, leases and locks. Default: the whole key counts")
+    private int depth;
+
     @Mixin private TenantOptions tenant;
     @Mixin private KeyspaceOptions options;
 
@@ -107,6 +125,7 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
     protected int run(KvClient client) throws IOException {
         if (tenant.hasOwner() && replication == Replication.quorum)
             throw usageError("a quorum keyspace cannot have an owner");
+        if (partitions.isPresent()) rejectOptions("with --partitions", "--owner");
         tenant.checkOwner(client);
         KeyspaceState made = create(client.keyspaces());
         setOwner(client);
@@ -126,23 +145,30 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
     }
 
     private KeyspaceState create(Keyspaces keyspaces) {
+        if (partitions.isEmpty()) rejectOptions("without --partitions", "--partition-depth");
         if (replication == Replication.quorum) {
             rejectOptions(
-                    "with '--replication quorum'", "--group", "--engine", "--max-history-bytes");
+                    "with '--replication quorum'",
+                    "--partitions",
+                    "--group",
+                    "--engine",
+                    "--max-history-bytes");
             rejectEmpty("--replicas", replicas);
             return KeyspaceFormatter.state(
                     keyspaces.createQuorum(name, options.limits(), ringSettings(), replicas));
         }
-        if (copies.isPresent() && !group.equals("new"))
+        if (copies.isPresent() && !group.equals("new") && partitions.isEmpty())
             throw usageError(
                     "--copies has no effect without '--replication quorum' or '--group new'");
         rejectOptions("without '--replication quorum'", "--r", "--w", "--conflict", "--replicas");
         copies.ifPresent(number -> checkRange("--copies", number, 1, GroupCommand.COPIES_MAX));
-        if (group.equals("new"))
-            return keyspaces.createTenant(
-                    name,
-                    options.limits(),
-                    tenant.settings(copies, options.historyBytesMax().orElse(0L)));
+        TenantSettings settings = tenant.settings(copies, options.historyBytesMax().orElse(0L));
+        if (partitions.isPresent()) {
+            if (!group.equals("new")) rejectOptions("with --partitions", "--group");
+            return keyspaces.createPartitioned(
+                    name, options.limits(), partitions.get(), depth, settings);
+        }
+        if (group.equals("new")) return keyspaces.createTenant(name, options.limits(), settings);
         if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
         rejectOptions("without '--group new'", "--engine", "--max-history-bytes");
         return KeyspaceFormatter.state(keyspaces.create(name, options.limits()));

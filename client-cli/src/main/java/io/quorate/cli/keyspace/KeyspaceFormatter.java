@@ -7,6 +7,7 @@ import io.quorate.client.Groups;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KeyspaceState;
+import io.quorate.client.Partitions;
 import io.quorate.client.Ring;
 
 import java.io.IOException;
@@ -18,6 +19,10 @@ final class KeyspaceFormatter {
     private KeyspaceFormatter() {}
 
     static String describe(Keyspace keyspace) {
+        return describe(keyspace, Optional.empty());
+    }
+
+    private static String describe(Keyspace keyspace, Optional<Partitions> partitions) {
         var parts = new StringJoiner(", ", keyspace.name() + ": ", "");
         parts.add(of(keyspace.keys(), keyspace.keysMax(), " keys"));
         parts.add(of(keyspace.bytes(), keyspace.bytesMax(), " bytes"));
@@ -26,8 +31,17 @@ final class KeyspaceFormatter {
         parts.add("created at revision " + keyspace.createdRevision());
         Optional<String> ring = keyspace.ring().map(QuorumFormatter::describe);
         if (ring.isPresent()) parts.add("in ring " + keyspace.group() + ": " + ring.get());
+        else if (partitions.isPresent()) parts.add(describe(partitions.get()));
         else if (keyspace.group() != Groups.FIRST) parts.add("in group " + keyspace.group());
         return parts.toString();
+    }
+
+    private static String describe(Partitions partitions) {
+        int depth = partitions.depth();
+        return "in "
+                + partitions.all().size()
+                + " partitions"
+                + (depth == 0 ? "" : " of depth " + depth);
     }
 
     private static String of(long held, long max, String unit) {
@@ -48,12 +62,17 @@ final class KeyspaceFormatter {
 
     /** A keyspace that is not loading, and has no limit on its history. */
     static KeyspaceState state(KeyspaceResult result) {
-        return new KeyspaceState(result.header(), result.keyspace(), 0, 0, Optional.empty());
+        return new KeyspaceState(
+                result.header(), result.keyspace(), 0, 0, Optional.empty(), Optional.empty());
     }
 
     /** Prints a keyspace, with its limit on history and its load if it has them. */
     static int print(Subcommand command, KeyspaceState state) throws IOException {
-        var text = new StringJoiner(", ").add(describe(state.keyspace()));
+        return command.print(describe(state), json -> fields(json, state));
+    }
+
+    static String describe(KeyspaceState state) {
+        var text = new StringJoiner(", ").add(describe(state.keyspace(), state.partitions()));
         if (state.historyBytesMax() > 0)
             text.add(of(state.historyBytes(), state.historyBytesMax(), " bytes of history"));
         state.loading()
@@ -65,11 +84,16 @@ final class KeyspaceFormatter {
                                                         load.source(),
                                                         load.baseRevision(),
                                                         load.revision())));
-        return command.print(text.toString(), json -> fields(json, state));
+        return text.toString();
     }
 
-    private static void fields(Json json, KeyspaceState state) {
+    static void fields(Json json, KeyspaceState state) {
         fields(json, state.keyspace());
+        state.partitions()
+                .ifPresent(
+                        its ->
+                                json.field("partitions", its.all().size())
+                                        .field("partition_depth", its.depth()));
         if (state.historyBytesMax() > 0)
             json.field("history_bytes", state.historyBytes())
                     .field("history_bytes_max", state.historyBytesMax());

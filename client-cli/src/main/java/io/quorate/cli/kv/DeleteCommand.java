@@ -104,6 +104,10 @@ public final class DeleteCommand extends WriteCommand {
             var all = Stream.concat(Stream.of(first), more.stream().map(Subcommand::bytes));
             return deleteAll(store, all.distinct().toList());
         }
+        if (isAtomic && partitions().filter(its -> !its.areTogether(unwanted)).isPresent())
+            throw usageError(
+                    "--atomic needs keys with one partition key:"
+                            + " a delete across partitions is done in one after the other");
         try {
             return report(store.delete(unwanted));
         } catch (KvException why) {
@@ -152,12 +156,14 @@ public final class DeleteCommand extends WriteCommand {
             TxnResult whole = store.txn(new Txn(List.of(), deletes, List.of()));
             return report(new DeleteResult(whole.header(), WriteBatcher.changed(whole)));
         }
-        var writes = new WriteBatcher(store);
+        var writes = new WriteBatcher(store, this::partitions);
         try {
             keys.forEach(writes::delete);
             Header last = writes.flush().orElseThrow();
             return report(new DeleteResult(last, writes.count()));
         } catch (KvException ended) {
+            if (writes.isPartlyDone())
+                return reportPartial("some of the keys may be deleted", ended);
             if (writes.count() > 0)
                 return reportPartial(writes.count() + " keys are deleted", ended);
             return deleteInRing(store, ringAfter(ended), inRing -> deleteKeys(store, keys, inRing));

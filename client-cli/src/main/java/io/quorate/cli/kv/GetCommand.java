@@ -10,6 +10,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.ConflictException;
 import io.quorate.client.Consistency;
 import io.quorate.client.GetResult;
+import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
@@ -77,7 +78,8 @@ public final class GetCommand extends ReadCommand {
                 GetResult result =
                         firstRead.isPresent() ? asOf(firstRead.get(), key) : store.get(key);
                 if (firstRead.isEmpty()) explain(result.header());
-                if (result.header().quorum().isEmpty()) firstRead = Optional.of(result.header());
+                if (firstRead.isEmpty() && isSeveral() && hasOneRevision(result.header()))
+                    firstRead = Optional.of(result.header());
                 if (!printResult(key, result)) code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
             } catch (ConflictException conflict) {
                 printSiblings(key, conflict.siblings());
@@ -125,6 +127,12 @@ public final class GetCommand extends ReadCommand {
         words.add("--keyspace " + Text.word(bytes(globals().keyspace())));
         if (Text.escaped(key).startsWith("-")) words.add("--");
         return words.add(Text.word(key)).add("VALUE").toString();
+    }
+
+    /** Whether all keys of the keyspace can be read at the revision of this response. */
+    private boolean hasOneRevision(Header read) {
+        if (read.quorum().isPresent()) return false;
+        return read.group() == Groups.FIRST || partitions().isEmpty();
     }
 
     private boolean isSeveral() {

@@ -8,6 +8,7 @@ import io.quorate.client.DoneException;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Partitions;
 import io.quorate.client.Ring;
 import io.quorate.client.Session;
 import io.quorate.client.Txn;
@@ -27,6 +28,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     @Mixin private SessionFile session;
 
     private KvClient client;
+    private Optional<Partitions> partitions = Optional.empty();
+    private boolean isDescribed;
 
     /** Does the command's work, and returns the exit code. */
     protected abstract int run(Kv store) throws IOException;
@@ -39,6 +42,15 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     /** The command's client without its session, for operations that {@code Session} lacks. */
     final KvClient client() {
         return client;
+    }
+
+    /**
+     * The partitions of the keyspace; empty if it has none. Only the first call asks the cluster.
+     */
+    final Optional<Partitions> partitions() {
+        if (!isDescribed) partitions = partitions(client);
+        isDescribed = true;
+        return partitions;
     }
 
     /**

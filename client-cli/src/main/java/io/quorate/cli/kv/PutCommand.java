@@ -13,6 +13,7 @@ import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
+import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.KeyContext;
 import io.quorate.client.KeyValue;
@@ -228,18 +229,23 @@ public final class PutCommand extends WriteCommand {
             String text = "kvctl put: " + warning + ". For a spreadsheet, use 'kvctl import'.";
             streams().error(wantsJson() ? Json.of(json -> json.field("warning", warning)) : text);
         }
-        var writes = new WriteBatcher(store);
+        var writes = new WriteBatcher(store, this::partitions);
         Optional<Header> last;
         try (var _ = ProgressLine.show(streams(), "put", writes::count)) {
             pairs.forEach((name, content) -> writes.put(put(name, content)));
             last = writes.flush();
         } catch (KvException ended) {
+            if (writes.isPartlyDone())
+                return reportPartial("some of the pairs may be stored", ended);
             if (writes.count() == 0 && lease == 0) return putInRing(store, ringAfter(ended), pairs);
             if (writes.count() == 0) throw ended;
             return reportPartial("the first " + writes.count() + " pairs are stored", ended);
         }
         long count = writes.count();
-        String revision = last.map(header -> ", revision " + header.revision()).orElse("");
+        String revision =
+                last.filter(header -> header.group() == Groups.FIRST || partitions().isEmpty())
+                        .map(header -> ", revision " + header.revision())
+                        .orElse("");
         return print(
                 "stored " + count + " keys" + revision,
                 json -> {

@@ -13,6 +13,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Token;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.WatchQuery.Kinds;
@@ -25,11 +26,13 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 @Command(
         name = "watch",
@@ -49,6 +52,9 @@ import java.util.concurrent.TimeUnit;
             "The watch runs until Ctrl-C, and then ends with exit code 0, or until nobody reads",
             "its output any more. If its member fails, it goes on at another one. --timeout limits",
             "only how long it may take to begin, except with --count.",
+            "",
+            "Across partitions, each has revisions of its own. Lines of --progress then end with a",
+            "token for --after. With '-o json', the last change of each revision has one too.",
             "",
             "If the changes at --from were compacted away, the watch fails. With --coalesce it",
             "prints the current keys instead, and then goes on with changes:",
@@ -78,6 +84,12 @@ public final class WatchCommand extends Subcommand {
             paramLabel = "R",
             description = "The first revision to show. Default: 0, which shows changes from now on")
     private long from;
+
+    @Option(
+            names = "--after",
+            paramLabel = "TOKEN",
+            description = "In a partitioned keyspace: go on after the token of an earlier watch.")
+    private Optional<String> after;
 
     @Option(
             names = "--prev",
@@ -140,9 +152,11 @@ public final class WatchCommand extends Subcommand {
     }
 
     private int watch(KvClient client, WatchQuery query) throws IOException {
-        try (Watch watch = client.watch(query)) {
+        Optional<Token> token = after.map(text -> orUsageError(() -> Token.parse(text)));
+        try (Watch watch =
+                token.isPresent() ? client.resumeWatch(query, token.get()) : client.watch(query)) {
             closeAtTimeout(watch::close);
-            while (missing > 0) show(watch.next());
+            while (missing > 0) show(watch.next(), watch::token);
         }
         return ExitCode.DONE;
     }
@@ -152,7 +166,8 @@ public final class WatchCommand extends Subcommand {
             closeAtTimeout(watch::close);
             while (missing > 0) {
                 switch (watch.next()) {
-                    case CoalescedUpdate.Changed(WatchUpdate update) -> show(update);
+                    case CoalescedUpdate.Changed(WatchUpdate update) ->
+                            show(update, Optional::empty);
                     case CoalescedUpdate.State state -> show(state);
                 }
             }
@@ -181,6 +196,7 @@ public final class WatchCommand extends Subcommand {
                 && start.equals(end)) {
             throw usageError("START equals END, so the range is empty");
         }
+        if (after.isPresent()) rejectOptions("with --after", "--from-revision", "--coalesce");
         if (from < 0) throw usageError("--from must be 0 or more, not " + from);
         missing = count.orElse(Long.MAX_VALUE);
         if (missing < 1) throw usageError("--count must be 1 or more, not " + missing);
@@ -192,19 +208,38 @@ public final class WatchCommand extends Subcommand {
     }
 
     /** Prints an update and flushes it, so that a reader sees each change at once. */
-    private void show(WatchUpdate update) throws IOException {
+    private void show(WatchUpdate update, Supplier<Optional<Token>> token) throws IOException {
         if (update.isMark() && progress.isEmpty()) return;
-        if (update.isMark()) printMark("progress", update.revision(), update.node());
-        for (KeyChange change : update.changes()) {
-            if (missing == 0) break;
-            missing--;
-            if (wantsJson()) printJson(json -> fields(json, update, change));
+        if (update.isMark()) printProgress(update, token.get());
+        for (Iterator<KeyChange> changes = update.changes().iterator();
+                changes.hasNext() && missing > 0;
+                missing--) {
+            KeyChange change = changes.next();
+            if (wantsJson())
+                printJson(
+                        json -> {
+                            fields(json, update, change);
+                            if (!changes.hasNext()) field(json, token.get());
+                        });
             else streams().line(text(update.revision(), change));
         }
         streams().flush();
     }
 
-    /** Prints a line that is not a change: {@code progress}, {@code reset} or {@code live}. */
+    private void printProgress(WatchUpdate mark, Optional<Token> token) throws IOException {
+        print(
+                mark.revision() + "\tPROGRESS" + token.map(its -> "\t" + its).orElse(""),
+                json ->
+                        field(
+                                begin(json, "progress", mark.revision()).field("node", mark.node()),
+                                token));
+    }
+
+    private static void field(Json json, Optional<Token> token) {
+        token.ifPresent(its -> json.field("token", its.toString()));
+    }
+
+    /** Prints a line that is not a change: {@code reset} or {@code live}. */
     private void printMark(String type, long revision, String node) throws IOException {
         print(
                 revision + "\t" + type.toUpperCase(Locale.ROOT),

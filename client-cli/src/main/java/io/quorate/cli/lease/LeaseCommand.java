@@ -3,6 +3,7 @@ package io.quorate.cli.lease;
 import io.quorate.cli.base.CommandGroup;
 import io.quorate.cli.base.KeyspaceScopedCommand;
 import io.quorate.cli.base.LeaseIdConverter;
+import io.quorate.cli.base.PartitionKeyOption;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.client.DeleteResult;
@@ -13,6 +14,7 @@ import io.quorate.client.Leases;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,7 +47,16 @@ import java.util.Locale;
         })
 public final class LeaseCommand extends CommandGroup {
 
-    abstract static class OfLease extends KeyspaceScopedCommand {
+    abstract static class OfGroup extends KeyspaceScopedCommand {
+
+        @Mixin private PartitionKeyOption partition;
+
+        final Leases leases(KvClient client) {
+            return inGroup(partition.of(client)).leases();
+        }
+    }
+
+    abstract static class OfLease extends OfGroup {
 
         @Parameters(
                 index = "0",
@@ -65,7 +76,7 @@ public final class LeaseCommand extends CommandGroup {
             name = "grant",
             description = "Grants a lease and prints its id.",
             footer = {"", "Examples:", "  kvctl lease grant 30s", "  kvctl lease grant --id 17 5m"})
-    static final class Grant extends KeyspaceScopedCommand {
+    static final class Grant extends OfGroup {
 
         @Parameters(
                 index = "0",
@@ -82,7 +93,7 @@ public final class LeaseCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            LeaseResult lease = inGroup(client).leases().grant(id, ttl);
+            LeaseResult lease = leases(client).grant(id, ttl);
             return print(Long.toString(lease.lease()), json -> fields(json, lease));
         }
     }
@@ -111,7 +122,7 @@ public final class LeaseCommand extends CommandGroup {
             // Ctrl-C does not cancel a renewal that is under way.
             interruption().onInterrupt(() -> {});
             long validUntil = System.nanoTime();
-            Leases leases = inGroup(client).leases();
+            Leases leases = leases(client);
             while (true) {
                 Duration pause = RETRY_PAUSE;
                 long sentNanos = System.nanoTime();
@@ -146,7 +157,7 @@ public final class LeaseCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            return show(inGroup(client).leases().timeToLive(id));
+            return show(leases(client).timeToLive(id));
         }
     }
 
@@ -158,7 +169,7 @@ public final class LeaseCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            DeleteResult revoked = inGroup(client).leases().revoke(id);
+            DeleteResult revoked = leases(client).revoke(id);
             long count = revoked.count();
             return print(
                     "revoked, " + count + " keys removed",
@@ -173,11 +184,11 @@ public final class LeaseCommand extends CommandGroup {
             name = "list",
             description = "Prints the ids of all leases, one a line.",
             footer = {"", "Examples:", "  kvctl lease list"})
-    static final class ListAll extends KeyspaceScopedCommand {
+    static final class ListAll extends OfGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            for (long lease : inGroup(client).leases().list().leases()) {
+            for (long lease : leases(client).list().leases()) {
                 print(Long.toString(lease), json -> json.field("lease", lease));
             }
             return ExitCode.DONE;

@@ -1,6 +1,7 @@
 package io.quorate.cli.maintenance;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.base.PartitionKeyOption;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.CompactResult;
@@ -8,8 +9,10 @@ import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,11 +46,16 @@ public final class CompactCommand extends KeyspaceScopedCommand {
                             + " --timeout ends before that, the exit code is 3.")
     private boolean waits;
 
+    @Mixin private PartitionKeyOption partition;
+
     @Override
     protected int run(KvClient client) throws IOException {
         if (revision < 1) throw usageError("REVISION must be 1 or more, not " + revision);
         long deadline = System.nanoTime() + globals().timeout().toNanos();
-        KvClient there = namesKeyspace() ? inGroup(client) : inFirstGroup(client);
+        KvClient there =
+                namesKeyspace()
+                        ? inGroup(partition.of(client))
+                        : inFirstGroup(partition.of(client));
         CompactResult done = there.history().compact(revision);
         long compacted = done.compactedRevision();
 
@@ -81,7 +89,9 @@ public final class CompactCommand extends KeyspaceScopedCommand {
                 throw usageError("say which group is meant: " + choice);
             }
         } catch (KvException why) {
-            if (why.reason().mayPass()) throw why;
+            if (why.reason().mayPass()
+                    || (why.reason() == Reason.UNSUPPORTED && partitions(client).isPresent()))
+                throw why;
         }
         return client.inGroup(Groups.FIRST);
     }

@@ -66,7 +66,7 @@ public final class DigestCommand extends KeyspaceScopedCommand {
 
     /** A client for each group to check. */
     private List<KvClient> groups(KvClient client) {
-        if (namesKeyspace()) return List.of(inGroup(client));
+        if (namesKeyspace()) return groupsOfKeyspace(client);
         try {
             var numbers = new TreeSet<Integer>();
             client.groups().list().groups().forEach(group -> numbers.add(group.number()));
@@ -141,5 +141,16 @@ public final class DigestCommand extends KeyspaceScopedCommand {
                 .field("state", word(member.state()));
         if (member.state() != State.TOLD) return;
         json.field("revision", member.revision()).field("digest", digest(member));
+    }
+
+    private List<KvClient> groupsOfKeyspace(KvClient client) {
+        try {
+            return List.of(inGroup(client));
+        } catch (KvException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+            return partitions(client).orElseThrow(() -> why).all().stream()
+                    .map(its -> client.inGroup(its.group()))
+                    .toList();
+        }
     }
 }

@@ -8,12 +8,16 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Keys;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
+import io.quorate.client.Partitions;
 import io.quorate.client.RangeQuery;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One run of {@code kvctl export}. Other threads may only call {@link #progress}. */
 final class Export {
@@ -28,6 +33,10 @@ final class Export {
     private final KvClient client;
     private final KvClient latest;
     private final boolean isOfRing;
+
+    /** The partitions that the export spans; empty if one group holds its keys. */
+    private final Optional<Partitions> partitions;
+
     private final boolean isRevisionGiven;
     private final AtomicLong progress = new AtomicLong();
     private ExportHeader head;
@@ -37,17 +46,22 @@ final class Export {
     /** Prepares an export of {@code keyspace}, which must be the keyspace of the client. */
     Export(KvClient client, String keyspace, Bytes prefix) {
         this.client = client;
-        latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
+        latest =
+                client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
+                        .partitionOf(prefix);
         isRevisionGiven = client.options().consistency() instanceof Consistency.AtRevision;
         RangeQuery first = RangeQuery.prefix(prefix).keysOnly().limitedTo(1);
         Header now = client.range(first).header();
         isOfRing = now.quorum().isPresent();
         String cluster = HexFormat.of().toHexDigits(now.clusterId());
-        head = new ExportHeader(cluster, keyspace, idOf(keyspace), prefix, now.revision());
+        KeyspaceState state = latest.keyspaces().state(keyspace);
+        partitions = state.partitions().filter(its -> !its.areTogether(Keys.prefix(prefix)));
+        head = new ExportHeader(cluster, keyspace, state.keyspace().id(), prefix, now.revision());
     }
 
-    boolean isOfRing() {
-        return isOfRing;
+    /** Whether all keys are of one revision. A ring has none, and each partition has its own. */
+    boolean hasRevision() {
+        return !isOfRing && partitions.isEmpty();
     }
 
     long revision() {
@@ -88,7 +102,7 @@ final class Export {
 
     private void finish(Bytes lastKey, ExportWriter lines) throws IOException {
         // At revision 0 nothing was ever written, so there is nothing to copy.
-        if (head.revision() > 0 || isOfRing) copyAfter(lastKey, lines);
+        if (head.revision() > 0 || !hasRevision()) copyAfter(lastKey, lines);
         if (idOf(head.keyspace()) != head.keyspaceId()) {
             throw new MoveException(
                     Why.KEYSPACE_NOT_FOUND, "the keyspace was deleted during the export");
@@ -97,11 +111,15 @@ final class Export {
         lines.flush();
     }
 
-    /** Copies the keys after {@code lastKey}, all at one revision (except in a quorum keyspace). */
+    /** Copies the keys after {@code lastKey}, all at one revision if the export has one. */
     private void copyAfter(Bytes lastKey, ExportWriter lines) throws IOException {
-        KvClient reader = isOfRing ? client : KeyCursor.atRevision(latest, head.revision());
+        KvClient reader = hasRevision() ? KeyCursor.atRevision(latest, head.revision()) : client;
         Function<List<KeyValue>, List<Entry>> toEntries =
-                isOfRing ? Export::withSiblings : new ClusterTtlLookup(latest)::withTtls;
+                isOfRing
+                        ? Export::withSiblings
+                        : partitions.isPresent()
+                                ? this::withTtlsOfPartitions
+                                : new ClusterTtlLookup(latest)::withTtls;
         try (var keys = new KeyCursor(reader, head.prefix(), lastKey)) {
             while (true) {
                 List<Entry> page = keys.nextPage(toEntries);
@@ -114,6 +132,20 @@ final class Export {
                 progress.addAndGet(page.size());
             }
         }
+    }
+
+    /** Asks each partition for the leases of its keys. */
+    private List<Entry> withTtlsOfPartitions(List<KeyValue> page) {
+        return page.stream()
+                .collect(Collectors.groupingBy(kv -> partitions.orElseThrow().of(kv.key())))
+                .values()
+                .stream()
+                .flatMap(
+                        kvs ->
+                                new ClusterTtlLookup(latest.partitionOf(kvs.getFirst().key()))
+                                        .withTtls(kvs).stream())
+                .sorted(Comparator.comparing(Entry::key))
+                .toList();
     }
 
     /** Groups a quorum keyspace's page by key. The page has all siblings of each of its keys. */

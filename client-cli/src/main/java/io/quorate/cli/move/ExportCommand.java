@@ -113,7 +113,7 @@ public final class ExportCommand extends MoveCommand {
             json.field("revision", export.revision());
             return rate(json, export.progress()).end().toString();
         }
-        String revision = export.isOfRing() ? "" : " of revision " + export.revision();
+        String revision = export.hasRevision() ? " of revision " + export.revision() : "";
         return "exported " + keys(export.keys()) + revision + " " + rate(export.progress());
     }
 

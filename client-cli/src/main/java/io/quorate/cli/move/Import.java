@@ -5,8 +5,8 @@ import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.move.source.Source;
 import io.quorate.client.Bytes;
-import io.quorate.client.Header;
 import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.core.Reason;
@@ -89,24 +89,25 @@ final class Import {
     /**
      * Imports the keys, and returns warnings.
      *
-     * @param target a response header from the target keyspace, for its cluster id and epoch
+     * @param target the keyspace as it was just described
      * @param file the checkpoint file, which is deleted when the import is complete
      */
-    List<String> run(Source source, KvClient client, Header target, Optional<Path> file)
+    List<String> run(Source source, KvClient client, KeyspaceState target, Optional<Path> file)
             throws IOException {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();
-        String task = task(checked, target.clusterId());
-        checkpoint = file.map(path -> new ImportCheckpoint(path, task, target.epoch()));
+        String task = task(checked, target.header().clusterId());
+        checkpoint = file.map(path -> new ImportCheckpoint(path, task, target.header().epoch()));
         if (checkpoint.isPresent()) {
             Predicate<Bytes> exists = key -> !client.siblings(key).values().isEmpty();
             revision = checkpoint.get().restore(stats, exists).orElse(revision);
         }
         save();
-        batcher = Optional.of(new ImportBatcher(client, policy, this::settle));
+        batcher = Optional.of(new ImportBatcher(client, policy, target.partitions(), this::settle));
         if (policy.isOfSets()) recallSets(source, batcher.get());
         List<String> warnings = new ArrayList<>();
-        skipRevisions(client, checked.etcdRevision()).ifPresent(warnings::add);
+        if (target.partitions().isEmpty())
+            skipRevisions(client, checked.etcdRevision()).ifPresent(warnings::add);
         warnings.addAll(store(source, batcher.get()));
         if (file.isPresent()) Files.deleteIfExists(file.get());
         return warnings;

@@ -1,70 +1,91 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.base.ConcurrentCalls;
 import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.move.source.Entry;
 import io.quorate.client.Bytes;
-import io.quorate.client.DoneException;
 import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
-import io.quorate.client.NotDoneException;
-import io.quorate.client.Txn;
-import io.quorate.client.core.Reason;
+import io.quorate.client.Partitions;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Stores imported keys in batches, one batch at a time, so an import can resume after the last
  * finished batch. If the input repeats a key, the last value wins, except that a set gets all the
- * elements. A batch is one transaction, except in a quorum keyspace.
+ * elements. A batch is one transaction, or one in each partition. A quorum keyspace has none.
  */
 final class ImportBatcher {
 
     /** The largest batch: half of what a transaction may hold. A larger entry is sent alone. */
     private static final int BYTES_MAX = 512 << 10;
 
+    /** The size of all partitions' batches together at which they are sent. */
+    private static final int ALL_BYTES_MAX = 4 << 20;
+
     private final KvClient client;
     private final Optional<RingWrites> ring;
     private final ImportPolicy policy;
     private final BiConsumer<Entry, KeyOutcome> settled;
-    private final SharedLeases leases;
+    private final Optional<Partitions> partitions;
+    private final Map<Integer, ImportTransactions> groups = new ConcurrentHashMap<>();
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
 
     /** The keys whose sets this import has already replaced. Later lines only add elements. */
     private final Set<Bytes> begunSets = new HashSet<>();
 
-    private long waitingBytes;
+    /** The number and the bytes of the waiting keys, in each partition. */
+    private final int[] waitingCounts;
+
+    private final long[] waitingBytes;
+    private long allBytes;
+    private boolean hasPartialBatch;
 
     /**
      * Registers the client for exactly-once writes, so that a transaction with a lost response can
      * be retried. {@code settled} receives each entry's outcome, in order, once it is certain.
      */
-    ImportBatcher(KvClient client, ImportPolicy policy, BiConsumer<Entry, KeyOutcome> settled) {
+    ImportBatcher(
+            KvClient client,
+            ImportPolicy policy,
+            Optional<Partitions> partitions,
+            BiConsumer<Entry, KeyOutcome> settled) {
         this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, client, its));
         this.client = ring.isPresent() ? client : client.exactlyOnce();
         this.policy = policy;
         this.settled = settled;
-        this.leases = new SharedLeases(client.leases());
+        this.partitions = partitions;
+        this.waitingCounts = new int[partitions.map(its -> its.all().size()).orElse(1)];
+        this.waitingBytes = new long[waitingCounts.length];
     }
 
     void add(Entry entry) {
         int keysMax = ring.isPresent() ? RingWrites.KEYS_MAX : Limits.TXN_LIST_MAX;
         int bytesMax = ring.isPresent() ? RingWrites.BYTES_MAX : BYTES_MAX;
-        boolean isFull = waiting.size() == keysMax || waitingBytes + entry.bytes() > bytesMax;
+        int partition = partitionOf(entry);
+        boolean isFull =
+                waitingCounts[partition] == keysMax
+                        || waitingBytes[partition] + entry.bytes() > bytesMax
+                        || allBytes > ALL_BYTES_MAX;
         // A transaction cannot put a key twice, so a repeated key starts a new batch.
         if (isFull || (!policy.isOfSets() && waitingKeys.contains(entry.key()))) flush();
         waiting.add(entry);
         waitingKeys.add(entry.key());
-        waitingBytes += entry.bytes();
+        waitingCounts[partition]++;
+        waitingBytes[partition] += entry.bytes();
+        allBytes += entry.bytes();
     }
 
     /**
@@ -77,15 +98,19 @@ final class ImportBatcher {
 
     void flush() {
         if (ring.isPresent()) storeInRing(ring.get());
-        else store(List.copyOf(waiting));
+        else if (partitions.isPresent()) storeInPartitions();
+        else if (!waiting.isEmpty())
+            groupOf(waiting.getFirst()).store(List.copyOf(waiting), settled);
         waiting.clear();
         waitingKeys.clear();
-        waitingBytes = 0;
+        Arrays.fill(waitingCounts, 0);
+        Arrays.fill(waitingBytes, 0);
+        allBytes = 0;
     }
 
-    /** Whether a failed batch may be partly stored. That can happen only in a quorum keyspace. */
+    /** Whether a failed batch may be partly stored. One transaction never is. */
     boolean mayBePartlyStored() {
-        return ring.filter(RingWrites::mayHaveWritten).isPresent();
+        return hasPartialBatch || ring.filter(RingWrites::mayHaveWritten).isPresent();
     }
 
     /** Stores the batch in a quorum keyspace, which has no leases: each value gets its own TTL. */
@@ -110,52 +135,34 @@ final class ImportBatcher {
                 .toList();
     }
 
-    /** Stores a batch. Retries it in halves if it is too large, or if a lease has expired. */
-    private void store(List<Entry> batch) {
-        try {
-            put(batch.stream().filter(entry -> outcome(entry) == KeyOutcome.STORED).toList());
-        } catch (NotDoneException why) {
-            boolean hasLeaseEnded = why.reason() == Reason.LEASE_NOT_FOUND;
-            if (batch.size() > 1 && (hasLeaseEnded || why.reason() == Reason.TOO_LARGE)) {
-                store(batch.subList(0, batch.size() / 2));
-                store(batch.subList(batch.size() / 2, batch.size()));
-                return;
-            }
-            String lease = batch.getFirst().ttl().lease();
-            if (!hasLeaseEnded || lease.isEmpty()) throw why;
-            leases.ended(lease);
-        }
-        batch.forEach(entry -> settled.accept(entry, outcome(entry)));
-    }
-
-    private KeyOutcome outcome(Entry entry) {
-        return leases.hasEnded(entry.ttl().lease()) ? KeyOutcome.EXPIRED : policy.of(entry);
-    }
-
-    private void put(List<Entry> entries) {
-        if (entries.isEmpty()) return;
-        Map<String, Duration> shared = new HashMap<>();
-        for (Entry entry : entries) {
-            if (!entry.ttl().lease().isEmpty()) shared.putIfAbsent(entry.ttl().lease(), ttl(entry));
-        }
-        leases.grant(shared);
-        try {
-            client.txn(
-                    new Txn(List.of(), entries.stream().map(this::operation).toList(), List.of()));
-        } catch (DoneException onlyTheResponseIsLost) {
-            return;
-        }
-    }
-
-    private Txn.Operation operation(Entry entry) {
-        String lease = entry.ttl().lease();
-        Bytes value = entry.value().orElseThrow();
-        return lease.isEmpty()
-                ? Txn.put(entry.key(), value, ttl(entry))
-                : Txn.put(entry.key(), value, leases.id(lease));
-    }
-
     private Duration ttl(Entry entry) {
         return policy.ttl(entry.ttl()).orElseThrow();
+    }
+
+    /** Stores each partition's keys at the same time, and then reports all in their order. */
+    private void storeInPartitions() {
+        Map<Integer, List<Entry>> parts =
+                waiting.stream().collect(Collectors.groupingBy(this::partitionOf));
+        Map<Bytes, KeyOutcome> outcomes = new ConcurrentHashMap<>();
+        hasPartialBatch = true;
+        ConcurrentCalls.run(
+                parts.keySet(),
+                number ->
+                        groupOf(parts.get(number).getFirst())
+                                .store(
+                                        parts.get(number),
+                                        (entry, outcome) -> outcomes.put(entry.key(), outcome)));
+        hasPartialBatch = false;
+        waiting.forEach(entry -> settled.accept(entry, outcomes.get(entry.key())));
+    }
+
+    private int partitionOf(Entry entry) {
+        return partitions.map(its -> its.of(entry.key())).orElse(0);
+    }
+
+    private ImportTransactions groupOf(Entry entry) {
+        return groups.computeIfAbsent(
+                partitionOf(entry),
+                _ -> new ImportTransactions(client.partitionOf(entry.key()), policy));
     }
 }

@@ -13,7 +13,7 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
-import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.OutcomeUnknownException;
@@ -126,7 +126,7 @@ public final class ImportCommand extends MoveCommand {
         if (ttl.compareTo(ImportPolicy.TTL_MIN) < 0 || ttl.compareTo(ImportPolicy.TTL_MAX) > 0) {
             throw usageError("--fallback-ttl is from 1s to 720h");
         }
-        KeyspaceResult target = client.keyspaces().describe(keyspace());
+        KeyspaceState target = client.keyspaces().state(keyspace());
         var policy = new ImportPolicy(target.keyspace(), fallbackTtl);
         var run = new Import(policy, prefix(), this::printRefusal, this::wasInterrupted);
         List<String> warnings;
@@ -135,7 +135,7 @@ public final class ImportCommand extends MoveCommand {
             warnings =
                     isDry
                             ? run.dryRun(source, client)
-                            : run.run(source, client, target.header(), checkpoint);
+                            : run.run(source, client, target, checkpoint);
         } catch (KvException | MoveException | IOException failure) {
             long stored = isDry ? 0 : run.stats().count(KeyOutcome.STORED);
             return stopped(failure, stored, run.mayHaveStoredMore());

@@ -139,7 +139,7 @@ final class Rewind {
     }
 
     private void execute(RewindPlan plan) throws IOException {
-        var batcher = new WriteBatcher(client);
+        var batcher = new WriteBatcher(client, Optional::empty);
         try {
             plan.forEach(write -> add(write, batcher));
             batcher.flush();

@@ -8,6 +8,7 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Groups;
+import io.quorate.client.Keys;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -54,6 +55,14 @@ public final class RewindCommand extends MoveCommand {
         Keyspace keyspace = client.keyspaces().describe(keyspace()).keyspace();
         if (keyspace.ring().isPresent())
             return refuse("UNSUPPORTED", "a quorum keyspace has no history: restore a backup");
+        if (keyspace.group() != Groups.FIRST
+                && partitions(client)
+                        .filter(its -> !its.areTogether(Keys.prefix(prefix())))
+                        .isPresent())
+            return refuse(
+                    "UNSUPPORTED",
+                    "each partition has revisions of its own: give a prefix with a"
+                            + " whole partition key");
         // Refuse a revision from before the keyspace was created. This can happen only in group 1,
         // where many keyspaces share one history. Any other group is created with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {

@@ -21,6 +21,11 @@ public final class HeaderFormatter {
     /** Describes the header in one line of text. */
     public static String describe(Header header) {
         if (header.quorum().isPresent()) return QuorumFormatter.describeRead(header.quorum().get());
+        if (isMerged(header))
+            return header.node()
+                    + " merged all partitions, each "
+                    + describeLevel(header.level())
+                    + ".";
         String group = header.group() == Groups.FIRST ? "" : " of group " + header.group();
         String who = header.node() + " answered in term " + header.term() + group;
         return who + ": revision " + header.revision() + ", " + describeLevel(header.level()) + ".";
@@ -68,6 +73,13 @@ public final class HeaderFormatter {
     public static String ofWrite(Header header) {
         return header.quorum()
                 .map(write -> " " + QuorumFormatter.describeWrite(write))
-                .orElse(", revision " + header.revision());
+                .orElse(isMerged(header) ? "" : ", revision " + header.revision());
+    }
+
+    /**
+     * Whether a consensus keyspace's response is from several partitions, and so has no revision.
+     */
+    private static boolean isMerged(Header header) {
+        return header.group() != Groups.FIRST && header.term() == 0 && header.revision() == 0;
     }
 }

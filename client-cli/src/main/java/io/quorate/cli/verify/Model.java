@@ -16,10 +16,13 @@ public enum Model {
     /** The guarantees of a quorum keyspace, which {@link QuorumWorkloadRun} checks. */
     QUORUM,
     /** Transactions across groups are strictly serializable. A {@link TxnWorkloadRun} checks it. */
-    TRANSACTIONS;
+    TRANSACTIONS,
+
+    /** The guarantees of a partitioned keyspace. A {@link PartitionWorkloadRun} checks them. */
+    PARTITIONS;
 
     boolean makesKeyspaces() {
-        return this == QUORUM || this == TRANSACTIONS;
+        return this == QUORUM || this == TRANSACTIONS || this == PARTITIONS;
     }
 
     boolean includesLinearizability() {

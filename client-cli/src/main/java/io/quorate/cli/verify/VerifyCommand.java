@@ -77,6 +77,8 @@ import java.util.function.Supplier;
             "promise.",
             "Nor is 'transactions'. It makes three groups, moves amounts between accounts in them,",
             "and appends to lists in several at once. It checks the sum, and looks for cycles.",
+            "Nor is 'partitions'. It makes a partitioned keyspace, and checks its keys, ranges and",
+            "sessions, and a watch that often goes on from its token.",
             "",
             "Exit codes: 0 if all guarantees hold; 7 if one was broken, and kvctl then prints the",
             "operations that show it; 8 if a checker could not decide; 3 if no request was",
@@ -226,9 +228,11 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
             throws IOException {
         String keyspace = String.join("-", settings.prefix().split("/"));
         WorkloadDriver<List<Finding>> run =
-                model == Model.QUORUM
-                        ? new QuorumWorkloadRun(client, keyspace, settings)
-                        : new TxnWorkloadRun(client, keyspace, settings);
+                switch (model) {
+                    case QUORUM -> new QuorumWorkloadRun(client, keyspace, settings);
+                    case PARTITIONS -> new PartitionWorkloadRun(client, keyspace, settings);
+                    default -> new TxnWorkloadRun(client, keyspace, settings);
+                };
         List<Finding> findings;
         try {
             findings = supervise(run::run, run::stop, run::soFar);

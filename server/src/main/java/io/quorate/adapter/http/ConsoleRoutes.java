@@ -64,6 +64,7 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
                     script("members.js"),
                     script("rings.js"),
                     script("placement.js"),
+                    script("partitions.js"),
                     script("standby.js"),
                     script("transactions.js"),
                     script("session.js"),

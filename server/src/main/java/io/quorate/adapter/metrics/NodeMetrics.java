@@ -156,6 +156,14 @@ public final class NodeMetrics implements AutoCloseable {
                 passwordHashes::getAsLong);
     }
 
+    public void watchMerges(LongSupplier keysRead) {
+        meters.counter(
+                "quorate.server.merge.keys.read",
+                "Keys read from partitions for ranges across them",
+                Tags.empty(),
+                keysRead::getAsLong);
+    }
+
     public void watchAudit(BooleanSupplier isFailing, LongSupplier lostLines) {
         meters.flag("quorate.audit.failing", "1 while the audit log cannot be written", isFailing);
         meters.counter(

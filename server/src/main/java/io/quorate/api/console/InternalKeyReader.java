@@ -130,7 +130,9 @@ public record InternalKeyReader(InternalClient client) {
         boolean isLate = System.nanoTime() - endNanos > 0;
         if (!hasMore || versions.size() == VERSIONS_MAX || isLate) return end;
         var past = RequestContext.newBuilder().setLevel(ConsistencyLevel.AT_REVISION);
-        past.setKeyspace(keyspace).setAtRevision(versions.getLast().modRevision() - 1);
+        past.setKeyspace(keyspace)
+                .setKnowsPartitions(true)
+                .setAtRevision(versions.getLast().modRevision() - 1);
         return get(key, past.build())
                 .handle((then, failure) -> failure == null ? then.keys() : List.<Key>of())
                 .thenCompose(

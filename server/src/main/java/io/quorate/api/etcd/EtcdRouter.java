@@ -123,6 +123,9 @@ final class EtcdRouter {
                             + keyspace.name()
                             + "' is a quorum keyspace, and etcd's API needs one order of"
                             + " revisions: use a consensus keyspace; not done");
+        if (ofDefault.dispatcher().router().isPartition(keyspace.group()))
+            throw KeyspaceErrors.needsOneGroup(
+                    "etcd's API", "use Quorate's own API, or a keyspace without partitions");
         Optional<EtcdGroup> local = served(keyspace.group());
         local.ifPresent(group -> group.availability().begin());
         if (local.isPresent() || ofDefault.dispatcher().router().isPlaced(keyspace.group()))

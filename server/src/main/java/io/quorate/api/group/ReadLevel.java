@@ -49,6 +49,9 @@ public sealed interface ReadLevel {
      */
     private static void checkCompatible(RequestContext context) {
         ConsistencyLevel level = context.getLevel();
+        if (!context.getRevisions().isEmpty())
+            throw GrpcErrors.invalid(
+                    "a token of revisions is only for a range or a watch across partitions");
         if ((context.getAtRevision() != 0) != (level == ConsistencyLevel.AT_REVISION)) {
             throw GrpcErrors.invalid("at_revision and the level AT_REVISION need each other");
         }

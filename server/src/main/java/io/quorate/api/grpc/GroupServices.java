@@ -111,7 +111,12 @@ final class GroupServices {
                 services,
                 KvGrpc.bindService(new KvService(context, pipelines, multiTxns)),
                 TransactionsGrpc.bindService(new TransactionsService(context, group, local.txns())),
-                KeyspacesGrpc.bindService(new KeyspacesService(context, placement, recovery)),
+                KeyspacesGrpc.bindService(
+                        new KeyspacesService(
+                                context,
+                                placement,
+                                recovery,
+                                new PartitionDeletion(context, placement, loop))),
                 ClientsGrpc.bindService(new ClientsService(context.writes())),
                 WatchGrpc.bindService(watches),
                 LeasesGrpc.bindService(leases),

@@ -21,6 +21,7 @@ import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsPort;
 import io.quorate.api.Dispatcher;
 import io.quorate.api.HeaderChecks;
+import io.quorate.api.InnerCalls;
 import io.quorate.api.LocalClient;
 import io.quorate.api.MethodSpecs;
 import io.quorate.api.Multiplexer;
@@ -32,6 +33,7 @@ import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.MemberForwarder;
 import io.quorate.api.forward.ReplicaForwarder;
 import io.quorate.api.http.HttpGateway;
+import io.quorate.api.partition.PartitionRouter;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.api.users.RootAccount;
 import io.quorate.api.watch.WireEventCache;
@@ -122,6 +124,7 @@ public final class GrpcServers {
     private final HealthStatusManager health = new HealthStatusManager();
     private final ServiceContext context;
     private final Router groups;
+    private final PartitionRouter partitions;
     private final EtcdApi etcd;
     private final LocalClient localClient;
     private final Multiplexer multiplexer;
@@ -190,7 +193,14 @@ public final class GrpcServers {
         List<ServerServiceDefinition> ofNode = new ArrayList<>(REFLECTION);
         ofNode.add(health.getHealthService().bindService());
         groups = newRouter(ofNode);
-        var dispatcher = new Dispatcher(newHeaderChecks(errors), access, groups);
+        partitions =
+                new PartitionRouter(
+                        context.localGroups()::directory,
+                        new InnerCalls(loop, groups),
+                        links.self().clusterId(),
+                        links.self().node(),
+                        errors);
+        var dispatcher = new Dispatcher(newHeaderChecks(errors), access, groups, partitions);
         var responses = memory.responses();
         var keyspacePorts = new KeyspacePorts(etcdListen);
         etcd = new EtcdApi(loop, links.self(), dispatcher, keyspacePorts, responses, etcdVersion);
@@ -496,5 +506,9 @@ public final class GrpcServers {
             Thread.currentThread().interrupt();
         }
         server.shutdownNow();
+    }
+
+    public long mergeKeysRead() {
+        return partitions.mergeKeysRead();
     }
 }

@@ -43,6 +43,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,6 +56,8 @@ final class KeyspacePlacement {
 
     /** How long the response to a keyspace deletion may wait for the name to become reusable. */
     private static final long NAME_RELEASE_SECONDS_MAX = 2;
+
+    private static final int COPIES_DEFAULT = 3;
 
     private final EventLoop loop;
     private final ServedGroup group;
@@ -96,16 +99,47 @@ final class KeyspacePlacement {
 
     /** Chooses the nodes of a new placed group. Throws a gRPC error if too few can take it. */
     Route.InGroup newPlacedGroup(EngineKind engine, int copies) {
+        return newPlacedGroups(1, engine, copies).getFirst();
+    }
+
+    /**
+     * The groups of a new partitioned keyspace. 0 copies mean three, or all members of the site.
+     */
+    List<Route.InGroup> newPartitions(int count, EngineKind engine, int copies) {
+        requireVersion("partitions", ClusterVersion.WITH_PARTITIONS);
+        int members =
+                SiteState.of(localGroups.placement().clusterState())
+                        .getFirst()
+                        .cluster()
+                        .nodes()
+                        .size();
+        return newPlacedGroups(
+                count, engine, copies == 0 ? Math.min(COPIES_DEFAULT, members) : copies);
+    }
+
+    private List<Route.InGroup> newPlacedGroups(int count, EngineKind engine, int copies) {
         requirePlacement();
         ClusterState cluster = localGroups.placement().clusterState();
         Requests.check(PlacementRules.whyInvalidCopies(copies, cluster.members()));
-        List<NodeId> reserved =
-                pendingCreations.stream().flatMap(route -> nodesOf(route).stream()).toList();
-        Founders founders = Founders.choose(cluster, copies, reserved);
-        if (founders.whyTooFew().isPresent())
-            throw ApiError.UNFIT_CHANGE.notDone(founders.whyTooFew().get());
-        return Route.InGroup.placedOn(engine, copies, founders.voters(), founders.learners())
-                .inEpoch(cluster.members().epoch());
+        List<NodeId> reserved = new ArrayList<>();
+        pendingCreations.forEach(route -> reserved.addAll(nodesOf(route)));
+        List<Route.InGroup> routes = new ArrayList<>();
+        while (routes.size() < count) {
+            Founders founders = Founders.choose(cluster, copies, reserved);
+            String room =
+                    routes.isEmpty()
+                            ? ""
+                            : "the members have room for only "
+                                    + routes.size()
+                                    + " partitions: choose fewer, or add members. Then ";
+            if (founders.whyTooFew().isPresent())
+                throw ApiError.UNFIT_CHANGE.notDone(room + founders.whyTooFew().get());
+            routes.add(
+                    Route.InGroup.placedOn(engine, copies, founders.voters(), founders.learners())
+                            .inEpoch(cluster.members().epoch()));
+            reserved.addAll(nodesOf(routes.getLast()));
+        }
+        return routes;
     }
 
     /** The nodes that hold a store of a group or ring. */
@@ -160,19 +194,22 @@ final class KeyspacePlacement {
     }
 
     /**
-     * Reserves capacity for a new group or ring until the call is answered. Throws a gRPC error if
-     * one of the members that would hold it is at its limit.
+     * Reserves capacity for new groups or rings until the call is answered. Throws a gRPC error if
+     * one of the members that would hold them is at its limit.
      */
-    <T> StreamObserver<T> reserveCapacity(String name, Route route, StreamObserver<T> call) {
+    <T> StreamObserver<T> reserveCapacity(
+            String name, List<? extends Route> added, StreamObserver<T> call) {
         if (group.state().keyspaces().named(name).isPresent()) return call;
         List<Route> routes = new ArrayList<>(pendingCreations);
+        routes.addAll(added);
         group.state().directory().locations().forEach(location -> routes.add(location.route()));
         Map<NodeId, Long> held =
                 routes.stream()
                         .flatMap(its -> nodesOf(its).stream())
                         .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
-        for (NodeId member : nodesOf(route)) {
-            long stores = 1 + held.getOrDefault(member, 0L);
+        for (NodeId member :
+                added.stream().flatMap(its -> nodesOf(its).stream()).distinct().toList()) {
+            long stores = held.get(member);
             StoreCapacity capacity = peers.capacity(member);
             if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
                 throw ApiError.KEYSPACE_FULL.notDone(capacity.explain(member));
@@ -183,14 +220,14 @@ final class KeyspacePlacement {
                                 + Directory.LOCATIONS_MAX
                                 + " groups, which is the most: add members");
         }
-        pendingCreations.add(route);
+        pendingCreations.addAll(added);
         return Observers.of(
                 created -> {
-                    pendingCreations.remove(route);
+                    added.forEach(pendingCreations::remove);
                     Responses.send(call, created);
                 },
                 refusal -> {
-                    pendingCreations.remove(route);
+                    added.forEach(pendingCreations::remove);
                     call.onError(refusal);
                 });
     }
@@ -250,30 +287,36 @@ final class KeyspacePlacement {
 
     /**
      * The keyspace with this name, if group 1 must delete it in place of a group. That holds for a
-     * quorum keyspace, and for a placed group most of whose nodes were removed from the cluster.
+     * quorum keyspace, a partitioned one, and for a placed group most of whose nodes were removed
+     * from the cluster.
      */
     Optional<Keyspace> deletedByDirectory(String name) {
-        Optional<Keyspace> lost =
-                localGroups
-                        .directory()
-                        .named(name)
-                        .filter(
-                                home ->
-                                        group.id().isFirst()
-                                                && home.placed().filter(this::isLost).isPresent())
-                        .map(KeyspaceLocation::keyspace);
-        return quorumKeyspace(name).or(() -> lost);
+        Members cluster = group.engineView().members();
+        return localGroups
+                .directory()
+                .named(name)
+                .filter(
+                        home ->
+                                group.id().isFirst()
+                                        && (home.ring().isPresent()
+                                                || home.partition().isPresent()
+                                                || home.placed()
+                                                        .filter(set -> set.isLost(cluster))
+                                                        .isPresent()))
+                .map(KeyspaceLocation::keyspace);
     }
 
-    private boolean isLost(ReplicaSet set) {
-        SortedSet<NodeId> left = NodeId.nodesOf(set.voters());
-        left.retainAll(group.engineView().members().ids());
-        return 2 * left.size() <= set.voters().size();
+    /** The location of a partitioned keyspace's first partition. Always empty outside group 1. */
+    Optional<KeyspaceLocation> partitioned(String name) {
+        return group.state().directory().named(name).filter(its -> its.partition().isPresent());
     }
 
     /** The protobuf description of a keyspace that is listed in this group's state. */
     io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
+        partitioned(keyspace.name())
+                .flatMap(KeyspaceLocation::partition)
+                .ifPresent(its -> plain.setPartitioning(WireKeys.partitioner(its).toWire()));
         if (keyspace.limits().historyBytesMax() > 0)
             plain.setHistoryBytes(group.state().keyspaces().history().bytes());
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
@@ -295,29 +338,48 @@ final class KeyspacePlacement {
     }
 
     /**
-     * All keyspaces of the cluster. The metadata group (group 1) lists their names. A keyspace's
-     * details come from the local replica of its group, or else from that group's last report.
+     * The keyspaces of the cluster that pass a filter. The metadata group (group 1) lists their
+     * names. A keyspace's details come from the local replica of its group, or else from that
+     * group's last report.
      */
-    List<Keyspace> keyspaces() {
+    List<io.quorate.v1.Keyspace> keyspaces(IntPredicate isWanted) {
         Map<GroupId, ServedGroup> held =
                 localGroups.groups().get().stream()
                         .collect(Collectors.toMap(ServedGroup::id, each -> each));
-        List<Keyspace> all = new ArrayList<>();
+        Map<Integer, List<KeyspaceLocation>> homes =
+                group.state().directory().locations().stream()
+                        .collect(Collectors.groupingBy(its -> its.keyspace().id()));
+        List<io.quorate.v1.Keyspace> all = new ArrayList<>();
         for (Keyspace listed : group.state().keyspaces().all()) {
-            GroupId id = groupOf(listed);
-            ServedGroup home = held.getOrDefault(id, group);
-            Optional<ReplicaSet> elsewhere =
-                    localGroups
-                            .directory()
-                            .replicasOf(id)
-                            .filter(
-                                    _ ->
-                                            !held.containsKey(id)
-                                                    || !home.serves(localGroups.directory()));
-            if (elsewhere.isPresent()) reported(listed, id, elsewhere.get()).ifPresent(all::add);
-            else home.state().keyspaces().named(listed.name()).ifPresent(all::add);
+            if (!isWanted.test(listed.id())) continue;
+            List<KeyspaceLocation> locations = homes.getOrDefault(listed.id(), List.of());
+            List<io.quorate.v1.Keyspace> parts =
+                    locations.isEmpty()
+                            ? List.of(toWire(listed))
+                            : locations.stream()
+                                    .flatMap(its -> current(its, held).stream())
+                                    .map(this::toWire)
+                                    .toList();
+            if (!parts.isEmpty()) all.add(WireKeys.sum(parts).build());
         }
         return all;
+    }
+
+    /** What a group or ring holds now; empty if it has deleted its keyspace. */
+    private Optional<Keyspace> current(KeyspaceLocation location, Map<GroupId, ServedGroup> held) {
+        GroupId id = location.group();
+        ServedGroup home = held.getOrDefault(id, group);
+        Optional<ReplicaSet> elsewhere =
+                localGroups
+                        .directory()
+                        .replicasOf(id)
+                        .filter(
+                                _ ->
+                                        !held.containsKey(id)
+                                                || !home.serves(localGroups.directory()));
+        return elsewhere.isPresent()
+                ? reported(location.keyspace(), id, elsewhere.get())
+                : home.state().keyspaces().named(location.keyspace().name());
     }
 
     /** A keyspace with the limits and size that its group has reported; empty if it is deleted. */

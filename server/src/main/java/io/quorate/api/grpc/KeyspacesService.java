@@ -7,8 +7,10 @@ import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.api.ring.RingRequests;
 import io.quorate.auth.Permit;
+import io.quorate.call.ApiError;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.InvariantViolation;
@@ -17,6 +19,7 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Partition;
 import io.quorate.core.command.Route;
 import io.quorate.core.state.table.LoadProgress;
 import io.quorate.replica.api.ReplicaPosition;
@@ -38,13 +41,18 @@ import io.quorate.v1.RepairKeyspaceResponse;
 import io.quorate.v1.Replication;
 import io.quorate.v1.RequestContext;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRecovery recovery)
+record KeyspacesService(
+        GroupContext group,
+        KeyspacePlacement placement,
+        RingRecovery recovery,
+        PartitionDeletion partitions)
         implements KeyspacesGrpc.AsyncService {
 
     private static final String HISTORY_LIMIT = "a limit on history";
@@ -79,6 +87,10 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
     public void createPlaced(
             CreatePlacedKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         requireConsensus(request.getKeyspace());
+        if (request.hasPartitioning()) {
+            createPartitioned(request, responses);
+            return;
+        }
         createOutsideFirstGroup(
                 request.getKeyspace(),
                 () ->
@@ -88,6 +100,48 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                                         placement.engine(request.getEngine()),
                                         request.getCopies())),
                 responses);
+    }
+
+    private void createPartitioned(
+            CreatePlacedKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        int count = request.getPartitioning().getCount();
+        int depth = request.getPartitioning().getDepth();
+        Requests.check(Partition.whyInvalid(count, depth));
+        CreateKeyspaceRequest keyspace = request.getKeyspace();
+        if (keyspace.hasLoading())
+            throw KeyspaceErrors.needsOneGroup("a load", "import the keys without their revisions");
+        Permit permit = Permit.ofCall();
+        Runnable create =
+                () -> {
+                    // The keyspace's own replicas may be what leaves no room for it.
+                    if (placement.partitioned(keyspace.getName()).isPresent())
+                        throw ApiError.KEYSPACE_EXISTS.notDone(
+                                "keyspace '" + keyspace.getName() + "' exists");
+                    List<Route.InGroup> groups =
+                            placement.newPartitions(
+                                    count,
+                                    placement.engine(request.getEngine()),
+                                    request.getCopies());
+                    propose(
+                            permit,
+                            keyspace,
+                            new Command.CreatePartitionedKeyspace(
+                                    creation(keyspace), depth, groups),
+                            groups,
+                            responses);
+                };
+        group.failures().requireFirstGroup();
+        group.names().catchUp(responses, create);
+    }
+
+    private void propose(
+            Permit permit,
+            CreateKeyspaceRequest request,
+            Command command,
+            List<? extends Route> routes,
+            StreamObserver<KeyspaceResponse> responses) {
+        var counted = placement.reserveCapacity(request.getName(), routes, responses);
+        Responses.checked(counted, () -> change(permit, command, request.getContext(), counted));
     }
 
     /** Names a feature of the request that only a keyspace with a group of its own can have. */
@@ -127,11 +181,7 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                 () -> {
                     tenantFeature(request).ifPresent(placement::requireTenants);
                     var command = new Command.CreateRoutedKeyspace(creation(request), route.get());
-                    var counted =
-                            placement.reserveCapacity(
-                                    request.getName(), command.route(), responses);
-                    Responses.checked(
-                            counted, () -> change(permit, command, request.getContext(), counted));
+                    propose(permit, request, command, List.of(command.route()), responses);
                 };
         group.failures().requireFirstGroup();
         group.names().catchUp(responses, create);
@@ -235,7 +285,16 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
         Permit permit = Permit.ofCall();
         var delayed = placement.afterNameIsFree(responses);
         IntConsumer delete =
-                id -> change(permit, new Command.DeleteKeyspace(id), request.getContext(), delayed);
+                id -> {
+                    if (placement.partitioned(request.getName()).isPresent())
+                        partitions.delete(request.getName(), id, responses);
+                    else
+                        change(
+                                permit,
+                                new Command.DeleteKeyspace(id),
+                                request.getContext(),
+                                delayed);
+                };
         resolveName(request.getName(), placement::deletedByDirectory, responses, delete);
     }
 
@@ -321,10 +380,7 @@ record KeyspacesService(GroupContext group, KeyspacePlacement placement, RingRec
                 (_, position, _) -> {
                     var response = ListKeyspacesResponse.newBuilder();
                     response.setHeader(level.header(group.headers(), position));
-                    for (Keyspace keyspace : placement.keyspaces()) {
-                        if (permit.sees(keyspace.id()))
-                            response.addKeyspaces(placement.toWire(keyspace));
-                    }
+                    response.addAllKeyspaces(placement.keyspaces(permit::sees));
                     Responses.send(responses, response.build());
                 };
         FailureCallback caller = group.names().failureCallback(responses);

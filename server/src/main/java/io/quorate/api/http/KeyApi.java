@@ -179,11 +179,17 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             query.number("from_revision").ifPresent(watch::setFromRevision);
             query.choice("previous", Map.of("true", true, "false", false))
                     .ifPresent(watch::setPrevious);
-            header("Last-Event-ID")
-                    .map(id -> Parameters.number("Last-Event-ID", id) + 1)
-                    .ifPresent(watch::setFromRevision);
+            query.key("after").ifPresent(watch.getContextBuilder()::setRevisions);
+            header("Last-Event-ID").ifPresent(id -> resume(watch, id));
             query.key("key").ifPresentOrElse(watch::setKey, () -> watch.setRange(keys()));
             return call(WatchGrpc.getWatchMethod(), watch.build(), new KeyResponses.Events());
+        }
+
+        /** The id of an event is a revision or, across partitions, a token. */
+        private static void resume(WatchRequest.Builder watch, String id) {
+            ByteString token = ByteString.copyFromUtf8(id);
+            if (TokenText.isText(token)) watch.getContextBuilder().setRevisions(token);
+            else watch.setFromRevision(Parameters.number("Last-Event-ID", id) + 1);
         }
 
         private KeyRange keys() {
@@ -234,6 +240,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
         private RequestContext.Builder context() {
             var context =
                     RequestContext.newBuilder()
+                            .setKnowsPartitions(true)
                             .setKeyspace(Parameters.bytes(keyspace).toStringUtf8());
             replicas("r").ifPresent(r -> context.getQuorumBuilder().setR(r));
             header(KeyResponses.SESSION)

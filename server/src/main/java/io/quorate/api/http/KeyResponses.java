@@ -1,5 +1,6 @@
 package io.quorate.api.http;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
@@ -167,6 +168,8 @@ final class KeyResponses {
             if (page.getCount() > 0) out.text(",\"count\":\"" + page.getCount() + "\"");
             if (!header.getSessionToken().isEmpty())
                 out.text(",\"session\":").string(TokenText.encode(header.getSessionToken()));
+            if (!header.getRevisions().isEmpty())
+                out.text(",\"token\":").string(TokenText.encode(header.getRevisions()));
             out.text("}\n");
         }
     }
@@ -177,7 +180,10 @@ final class KeyResponses {
         @Override
         public void respond(WatchResponse batch, ResponseWriter out) {
             if (!out.isStreaming()) out.begin(HttpResponseStatus.OK, "text/event-stream");
-            out.text("id: " + batch.getThrough() + "\ndata: ").json(batch).text("\n\n").stream();
+            ByteString token = batch.getHeader().getRevisions();
+            String id =
+                    token.isEmpty() ? Long.toString(batch.getThrough()) : TokenText.encode(token);
+            out.text("id: " + id + "\ndata: ").json(batch).text("\n\n").stream();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.quorate.api.kv;
 
+import io.quorate.call.ApiError;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.command.Command;
@@ -14,56 +15,118 @@ import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.MultiTxnResponse;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.Txn;
+import io.quorate.v1.TxnOperationResult;
 import io.quorate.v1.TxnResponse;
+import io.quorate.v1.TxnResult;
+import io.quorate.wire.Partitioner;
 
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * The parts of one multi-keyspace transaction, one part per keyspace. To build the command, this
- * merges the parts that belong to the same group. It later splits the outcome back into one result
- * per part.
+ * splits a part by its partitions, and merges what belongs to the same group. It later splits the
+ * outcome back into one result per part.
  */
 final class MultiTxnParts {
 
-    record Place(GroupId group, int keyspace) {}
+    /**
+     * Where a part's keyspace lives.
+     *
+     * @param group for a partitioned keyspace, that of partition 0
+     */
+    record Place(GroupId group, int keyspace, Optional<Partitioner> partitioner) {
 
-    /** A part, with its index in the request. */
-    private record Part(int position, MultiTxnPart request, Place place) {}
+        /** The group of a compare or an operation. Throws a gRPC error if it has several. */
+        GroupId groupOf(Object step) {
+            if (partitioner.isEmpty()) return group;
+            BitSet partitions = partitioner.get().ofRequest(step);
+            if (partitions.cardinality() > 1)
+                throw ApiError.UNSUPPORTED.notDone(
+                        "a range of the transaction spans partitions: name its keys,"
+                                + " or keep it below one partition key");
+            return new GroupId(group.value() + Math.max(0, partitions.nextSetBit(0)));
+        }
+    }
 
-    /** The parts, sorted by group, and within a group in request order. */
-    private final List<Part> parts;
+    /**
+     * What one part does in one group. That is all of it, unless its keyspace is partitioned.
+     *
+     * @param position the part's index in the request
+     * @param compares the index in the part of each compare of {@code txn}
+     * @param operations the same for its operations
+     */
+    private record Piece(
+            int position,
+            GroupId group,
+            int keyspace,
+            Txn.Builder txn,
+            List<Integer> compares,
+            List<Integer> operations) {}
 
-    /** {@code places} gives the group and keyspace id of each part, in request order. */
+    private final MultiTxnRequest request;
+
+    /** The pieces, sorted by group, and within a group in request order. */
+    private final List<Piece> pieces = new ArrayList<>();
+
+    /** {@code places} has one for each part, in request order. */
     MultiTxnParts(MultiTxnRequest request, List<Place> places) {
-        this.parts =
-                IntStream.range(0, places.size())
-                        .mapToObj(i -> new Part(i, request.getParts(i), places.get(i)))
-                        .sorted(Comparator.comparing(part -> part.place().group()))
-                        .toList();
+        this.request = request;
+        for (int i = 0; i < places.size(); i++) split(i, places.get(i));
+        pieces.sort(Comparator.comparing(Piece::group));
+    }
+
+    private void split(int position, Place place) {
+        Txn txn = request.getParts(position).getTxn();
+        Map<GroupId, Piece> byGroup = new TreeMap<>();
+        Function<Object, Piece> pieceOf =
+                step ->
+                        byGroup.computeIfAbsent(
+                                place.groupOf(step),
+                                group ->
+                                        new Piece(
+                                                position,
+                                                group,
+                                                place.keyspace(),
+                                                Txn.newBuilder(),
+                                                new ArrayList<>(),
+                                                new ArrayList<>()));
+        for (int i = 0; i < txn.getComparesCount(); i++) {
+            Piece piece = pieceOf.apply(txn.getCompares(i));
+            piece.txn().addCompares(txn.getCompares(i));
+            piece.compares().add(i);
+        }
+        for (int i = 0; i < txn.getSuccessCount(); i++) {
+            Piece piece = pieceOf.apply(txn.getSuccess(i));
+            piece.txn().addSuccess(txn.getSuccess(i));
+            piece.operations().add(i);
+        }
+        txn.getFailureList().forEach(its -> pieceOf.apply(its).txn().addFailure(its));
+        pieces.addAll(byGroup.values());
     }
 
     GroupId coordinator() {
-        return parts.getFirst().place().group();
+        return pieces.getFirst().group();
     }
 
     /** The name of the first part's keyspace, whose group coordinates the transaction. */
     String firstKeyspace() {
-        return MultiTxns.keyspace(parts.getFirst().request());
+        return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));
     }
 
     private List<GroupId> groups() {
-        return parts.stream().map(part -> part.place().group()).distinct().toList();
+        return pieces.stream().map(Piece::group).distinct().toList();
     }
 
-    private List<Part> in(GroupId group) {
-        return parts.stream().filter(part -> part.place().group().equals(group)).toList();
+    private List<Piece> in(GroupId group) {
+        return pieces.stream().filter(piece -> piece.group().equals(group)).toList();
     }
 
     /** Builds the whole transaction as one command. Throws a gRPC error if a part is invalid. */
@@ -73,8 +136,8 @@ final class MultiTxnParts {
 
     private TxnPart joined(GroupId group) {
         var all = new Command.Txn(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        for (Part part : in(group)) {
-            Command.Txn txn = TxnRequests.command(part.place().keyspace(), part.request().getTxn());
+        for (Piece piece : in(group)) {
+            Command.Txn txn = TxnRequests.command(piece.keyspace(), piece.txn().build());
             all.compares().addAll(txn.compares());
             all.success().addAll(txn.success());
             all.failure().addAll(txn.failure());
@@ -95,7 +158,7 @@ final class MultiTxnParts {
 
     private boolean matchesResults(Outcome.Committed committed) {
         var all = Txn.newBuilder();
-        parts.forEach(part -> all.addAllSuccess(part.request().getTxn().getSuccessList()));
+        pieces.forEach(piece -> all.addAllSuccess(piece.txn().getSuccessList()));
         return WriteResponses.matches(all.build(), succeeded(committed.results()));
     }
 
@@ -105,11 +168,13 @@ final class MultiTxnParts {
 
     private Optional<FailedCompare.Builder> failed(Outcome.Unmet unmet) {
         int compare = unmet.compare();
-        for (Part part : in(unmet.group())) {
-            int compares = part.request().getTxn().getComparesCount();
+        for (Piece piece : in(unmet.group())) {
+            int compares = piece.compares().size();
             if (compare < compares)
                 return Optional.of(
-                        FailedCompare.newBuilder().setPart(part.position()).setCompare(compare));
+                        FailedCompare.newBuilder()
+                                .setPart(piece.position())
+                                .setCompare(piece.compares().get(compare)));
             compare -= compares;
         }
         return Optional.empty();
@@ -141,17 +206,31 @@ final class MultiTxnParts {
             MultiTxnResponse.Builder response,
             List<Outcome> results,
             Function<GroupId, ResponseHeader> headers) {
-        var responses = new TxnResponse[parts.size()];
+        boolean isKept =
+                results.size() == pieces.stream().mapToInt(its -> its.operations().size()).sum();
+        response.setResultsNotKept(!isKept);
+        for (MultiTxnPart part : request.getPartsList()) {
+            TxnResponse.Builder its = response.addPartsBuilder();
+            int operations = part.getTxn().getSuccessCount();
+            if (isKept)
+                its.getResultBuilder()
+                        .setSucceeded(true)
+                        .addAllResults(
+                                Collections.nCopies(
+                                        operations, TxnOperationResult.getDefaultInstance()));
+        }
         int next = 0;
-        for (Part part : parts) {
-            Txn txn = part.request().getTxn();
-            var its = TxnResponse.newBuilder().setHeader(headers.apply(part.place().group()));
-            int end = next + txn.getSuccessCount();
-            if (end > results.size()) response.setResultsNotKept(true);
-            else its.setResult(WriteResponses.result(txn, succeeded(results.subList(next, end))));
-            responses[part.position()] = its.build();
+        for (Piece piece : pieces) {
+            TxnResponse.Builder its = response.getPartsBuilder(piece.position());
+            if (!its.hasHeader()) its.setHeader(headers.apply(piece.group()));
+            if (!isKept) continue;
+            int end = next + piece.operations().size();
+            TxnResult result =
+                    WriteResponses.result(
+                            piece.txn().build(), succeeded(results.subList(next, end)));
+            for (int i = 0; i < result.getResultsCount(); i++)
+                its.getResultBuilder().setResults(piece.operations().get(i), result.getResults(i));
             next = end;
         }
-        response.addAllParts(List.of(responses));
     }
 }

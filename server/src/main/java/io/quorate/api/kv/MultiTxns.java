@@ -12,6 +12,7 @@ import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.call.SessionTokenState;
+import io.quorate.call.WireKeys;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
@@ -125,11 +126,16 @@ public record MultiTxns(
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
         if (elsewhere.isPresent())
-            return elsewhere.map(its -> new MultiTxnParts.Place(its.group(), its.keyspace().id()));
+            return elsewhere.map(
+                    its ->
+                            new MultiTxnParts.Place(
+                                    its.group(),
+                                    its.keyspace().id(),
+                                    its.partition().map(WireKeys::partitioner)));
         return first.keyspaces()
                 .named(name)
                 .filter(_ -> first.directory().named(name).isEmpty())
-                .map(its -> new MultiTxnParts.Place(GroupId.FIRST, its.id()));
+                .map(its -> new MultiTxnParts.Place(GroupId.FIRST, its.id(), Optional.empty()));
     }
 
     private MultiTxnParts parts(MultiTxnRequest request) {

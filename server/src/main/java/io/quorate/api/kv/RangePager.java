@@ -54,6 +54,10 @@ final class RangePager {
     private final RangeContent content;
     private final Selection selection;
     private final Bytes end;
+
+    /** The size of the only page, if a merge of partitions asks for just one; else 0. */
+    private final int bytesMax;
+
     private final CallMeter meter = CallMeter.ofCall();
 
     /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
@@ -83,6 +87,14 @@ final class RangePager {
         this.next = Requests.bytes(request.getStart());
         this.end = Requests.bytes(request.getEnd());
         this.left = selection.limit();
+        boolean isOnePage =
+                request.getContext().getInPartition()
+                        && !isSorted()
+                        && content != RangeContent.RANGE_CONTENT_COUNT;
+        this.bytesMax =
+                isOnePage
+                        ? (int) Math.min(PAGE_BYTES, Integer.toUnsignedLong(request.getBytesMax()))
+                        : 0;
         // gRPC accepts these handlers only before the service method returns.
         call.setOnReadyHandler(this::schedule);
         call.setOnCancelHandler(this::schedule);
@@ -224,13 +236,13 @@ final class RangePager {
     }
 
     private void sendPage(Source from, RangeCursor cursor) {
-        RangeCursor.Page page = cursor.next(left, PAGE_BYTES);
+        RangeCursor.Page page = cursor.next(left, bytesMax == 0 ? PAGE_BYTES : bytesMax);
         lastPageNanos = System.nanoTime();
         left -= page.versions().size();
         if (!isSorted() && !page.versions().isEmpty()) {
             next = page.versions().getLast().key().successor();
         }
-        boolean last = page.last() || left == 0;
+        boolean last = page.last() || left == 0 || bytesMax > 0;
         count += page.versions().size();
         boolean isCounted = content == RangeContent.RANGE_CONTENT_COUNT;
         if (!isCounted || last) {
@@ -241,11 +253,18 @@ final class RangePager {
                             .setMore(last && !page.last());
             if (isCounted) response.setCount(count);
             else page.versions().forEach(live -> response.addKvs(toWire(live)));
+            if (bytesMax > 0) omitLargeValue(response);
             call.onNext(response.build());
         }
         if (!last) return;
         call.onCompleted();
         finish(from);
+    }
+
+    /** Only the first key of a page can exceed its size. */
+    private void omitLargeValue(RangeResponse.Builder page) {
+        if (page.getKvsCount() == 1 && page.getKvs(0).getValue().size() > bytesMax)
+            page.setValueOmitted(true).getKvsBuilder(0).clearValue();
     }
 
     private KeyValue toWire(KeyVersion live) {

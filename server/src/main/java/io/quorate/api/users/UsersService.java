@@ -3,6 +3,7 @@ package io.quorate.api.users;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Permit;
 import io.quorate.auth.Secrets;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
@@ -12,6 +13,7 @@ import io.quorate.core.access.User;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.transport.Responses;
 import io.quorate.v1.AccountsResponse;
@@ -87,6 +89,9 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
                 state.keyspaces().named(name).orElseThrow(() -> KeyspaceErrors.notFound(name));
         if (home.replication() == Keyspace.Replication.QUORUM)
             throw KeyspaceErrors.needsConsensus("owner");
+        if (state.directory().named(name).flatMap(KeyspaceLocation::partition).isPresent())
+            throw ApiError.UNSUPPORTED.notDone(
+                    "a partitioned keyspace cannot be a home: grant a role the rights on it");
         return home.id();
     }
 

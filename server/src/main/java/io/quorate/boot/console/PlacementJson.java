@@ -35,6 +35,19 @@ record PlacementJson(JsonText json) {
                 .field("learners", names(group.learners()));
         group.obstacle().ifPresent(obstacle -> json.field("obstacle", obstacle.why()));
         group.move().ifPresent(this::move);
+        group.partition().ifPresent(this::partition);
+        json.end();
+    }
+
+    private void partition(PlacementStatus.PartitionReport partition) {
+        json.object("partition").field("index", partition.index());
+        partition
+                .contents()
+                .ifPresent(
+                        its ->
+                                json.field("keys", its.usage().keys())
+                                        .field("bytes", its.usage().bytes())
+                                        .field("revision", its.revision()));
         json.end();
     }
 

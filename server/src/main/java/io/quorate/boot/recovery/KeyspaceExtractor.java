@@ -110,6 +110,14 @@ public final class KeyspaceExtractor {
                             + "' is a quorum keyspace, which has no revisions: restore the"
                             + " backup as a cluster of its own with --restore-from, and copy the"
                             + " keys with kvctl export and kvctl import");
+        if (wanted.partition().isPresent())
+            throw new StartupException(
+                    "'"
+                            + name
+                            + "' is partitioned, and so has no single revision:"
+                            + " restore the backup as a cluster of its own with"
+                            + " --restore-from, and copy the keys with kvctl export"
+                            + " and kvctl import");
         backup.requireAllGroups(locations);
         for (int before = locations.indexOf(wanted); before > 0; before--) {
             Optional<Manifest> other = backup.next();

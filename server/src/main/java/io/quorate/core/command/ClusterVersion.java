@@ -78,6 +78,9 @@ public final class ClusterVersion {
     /** The version that added users' home keyspaces, loads, and limits on history. */
     public static final int WITH_TENANTS = 9;
 
+    /** The version that added keyspaces over several groups. */
+    public static final int WITH_PARTITIONS = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

@@ -212,6 +212,13 @@ public sealed interface Command {
     /** Creates a keyspace with its own consensus group or replica set. Since cluster version 3. */
     record CreateRoutedKeyspace(CreateKeyspace keyspace, Route route) implements Command {}
 
+    /**
+     * Creates a keyspace with a placed group for each partition, all in one step. Since {@link
+     * ClusterVersion#WITH_PARTITIONS}.
+     */
+    record CreatePartitionedKeyspace(CreateKeyspace keyspace, int depth, List<Route.InGroup> groups)
+            implements Command {}
+
     /** Changes the replica set (ring) of a quorum keyspace. A stale change has no effect. */
     record ChangeRing(GroupId ring, RingChange change) implements Internal {}
 

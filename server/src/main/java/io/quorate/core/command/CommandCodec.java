@@ -66,6 +66,7 @@ public final class CommandCodec {
     private static final int SKIP_REVISIONS = 51;
     private static final int CHANGE_PLACEMENT = 52;
     private static final int LOAD = 53;
+    private static final int CREATE_PARTITIONED_KEYSPACE = 54;
 
     private static final int NO_FLAGS = 0;
 
@@ -139,6 +140,10 @@ public final class CommandCodec {
             case Command.CreateRoutedKeyspace create -> {
                 write(head(to, CREATE_ROUTED_KEYSPACE), create.keyspace());
                 create.route().write(to);
+            }
+            case Command.CreatePartitionedKeyspace create -> {
+                write(head(to, CREATE_PARTITIONED_KEYSPACE), create.keyspace());
+                to.varint(create.depth()).list(create.groups(), route -> route.write(to));
             }
             case Command.ChangeRing(GroupId ring, RingChange change) ->
                     RingCodec.write(head(to, CHANGE_RING).varint(ring.value()), change);
@@ -292,6 +297,11 @@ public final class CommandCodec {
             case CREATE_ROUTED_KEYSPACE ->
                     new Command.CreateRoutedKeyspace(
                             readCreateKeyspace(reader), Route.read(reader));
+            case CREATE_PARTITIONED_KEYSPACE ->
+                    new Command.CreatePartitionedKeyspace(
+                            readCreateKeyspace(reader),
+                            reader.intVarint(),
+                            reader.list(() -> Route.readPlaced(reader)));
             case CHANGE_RING -> new Command.ChangeRing(group(reader), RingCodec.change(reader));
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case SET_SITES -> new Command.SetSites(Sites.read(reader));

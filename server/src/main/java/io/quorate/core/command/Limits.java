@@ -245,6 +245,9 @@ public final class Limits {
                     Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
             case Command.CreateRoutedKeyspace create ->
                     whyInvalid(create.keyspace()).or(() -> LoadLimits.whyInvalid(create.route()));
+            case Command.CreatePartitionedKeyspace create ->
+                    whyInvalid(create.keyspace())
+                            .or(() -> Partition.whyInvalid(create.groups().size(), create.depth()));
             case Command.AlterKeyspace alter -> alter.limits().whyInvalid();
             case Command.AlterRing alter ->
                     alter.target().isEmpty()

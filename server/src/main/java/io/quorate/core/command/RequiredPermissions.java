@@ -43,6 +43,7 @@ public final class RequiredPermissions {
             case Command.Compact _,
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
+                    Command.CreatePartitionedKeyspace _,
                     Command.AlterKeyspace _,
                     Command.AlterRing _,
                     Command.DeleteKeyspace _ ->
@@ -94,6 +95,7 @@ public final class RequiredPermissions {
                     Command.RevokeLease _,
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
+                    Command.CreatePartitionedKeyspace _,
                     Command.AlterKeyspace _,
                     Command.By _ ->
                     false;

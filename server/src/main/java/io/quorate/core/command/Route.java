@@ -24,12 +24,14 @@ public sealed interface Route {
      * @param placed the group's replicas; empty if it is on all members
      * @param load the load that the group begins with, if any. It stays after the load is finished,
      *     because a replica that is added later starts from the same initial state
+     * @param partition present if the group holds only a part of its keyspace
      */
     record InGroup(
             EngineKind engine,
             Members founders,
             Optional<ReplicaSet> placed,
-            Optional<InitialLoad> load)
+            Optional<InitialLoad> load,
+            Optional<Partition> partition)
             implements Route {
 
         private static final int KIND = 1;
@@ -38,9 +40,12 @@ public sealed interface Route {
         /** A bit of either kind. It says that a load follows. */
         private static final int HAS_LOAD = 4;
 
+        /** Another such bit. It says that a partition follows. */
+        private static final int HAS_PARTITION = 8;
+
         /** A group on all members. */
         public InGroup(EngineKind engine, Members founders) {
-            this(engine, founders, Optional.empty(), Optional.empty());
+            this(engine, founders, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /** A new group on some nodes. Its members need no addresses, because group 1 has them. */
@@ -54,16 +59,25 @@ public sealed interface Route {
                     engine,
                     founders,
                     Optional.of(ReplicaSet.of(copies, founders)),
+                    Optional.empty(),
                     Optional.empty());
         }
 
         /** This route for a group that begins in the given epoch of its cluster. */
         public InGroup inEpoch(long epoch) {
-            return new InGroup(engine, founders.inEpoch(epoch), placed, load);
+            return new InGroup(engine, founders.inEpoch(epoch), placed, load, partition);
         }
 
         public InGroup withLoad(Optional<InitialLoad> first) {
-            return new InGroup(engine, founders, placed, first);
+            return new InGroup(engine, founders, placed, first, partition);
+        }
+
+        public InGroup withPartition(Optional<Partition> part) {
+            return new InGroup(engine, founders, placed, load, part);
+        }
+
+        public InGroup on(ReplicaSet replicas) {
+            return new InGroup(engine, founders, Optional.of(replicas), load, partition);
         }
 
         /**
@@ -89,12 +103,19 @@ public sealed interface Route {
     /** Encodes the route for commands and rows: one byte for its kind, and then its fields. */
     default void write(RowWriter to) {
         switch (this) {
-            case InGroup(EngineKind engine, Members founders, var placed, var load) -> {
+            case InGroup(
+                            EngineKind engine,
+                            Members founders,
+                            var placed,
+                            var load,
+                            var partition) -> {
                 int kind = placed.isPresent() ? InGroup.KIND_IF_PLACED : InGroup.KIND;
+                if (partition.isPresent()) kind |= InGroup.HAS_PARTITION;
                 to.unsignedByte(load.isPresent() ? kind | InGroup.HAS_LOAD : kind);
                 to.text(engine.word()).sized(founders.encode());
                 placed.ifPresent(replicas -> replicas.write(to));
                 load.ifPresent(its -> to.text(its.source()).varint(its.base()));
+                partition.ifPresent(its -> its.write(to));
             }
             case OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(OnRing.KIND), ring);
         }
@@ -104,7 +125,8 @@ public sealed interface Route {
         int kind = from.unsignedByte();
         if (kind == OnRing.KIND) return new OnRing(RingCodec.ring(from));
         boolean hasLoad = (kind & InGroup.HAS_LOAD) != 0;
-        int group = kind & ~InGroup.HAS_LOAD;
+        boolean hasPartition = (kind & InGroup.HAS_PARTITION) != 0;
+        int group = kind & ~(InGroup.HAS_LOAD | InGroup.HAS_PARTITION);
         boolean isPlaced = group == InGroup.KIND_IF_PLACED;
         if (group != InGroup.KIND && !isPlaced)
             throw from.malformed("has the unknown route " + kind);
@@ -118,6 +140,12 @@ public sealed interface Route {
                 isPlaced ? Optional.of(ReplicaSet.read(from)) : Optional.empty(),
                 hasLoad
                         ? Optional.of(new InitialLoad(from.text(), from.varint()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                hasPartition ? Optional.of(Partition.read(from)) : Optional.empty());
+    }
+
+    static InGroup readPlaced(RowReader from) {
+        if (read(from) instanceof InGroup group && group.placed().isPresent()) return group;
+        throw from.malformed("has a partition that is no placed group");
     }
 }

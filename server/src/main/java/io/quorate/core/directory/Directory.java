@@ -5,6 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Partition;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -82,11 +83,20 @@ public record Directory(
         return Optional.empty();
     }
 
+    /** The location of a keyspace; for a partitioned one, that of its first partition. */
     public Optional<KeyspaceLocation> named(String name) {
         for (KeyspaceLocation location : locations) {
             if (location.keyspace().name().equals(name)) return Optional.of(location);
         }
         return Optional.empty();
+    }
+
+    /** All locations of the keyspace that lives in this one: its partitions, or only that. */
+    public List<KeyspaceLocation> allOf(KeyspaceLocation one) {
+        int id = one.keyspace().id();
+        return one.partition().isEmpty()
+                ? List.of(one)
+                : locations.stream().filter(its -> its.keyspace().id() == id).toList();
     }
 
     /** Whether a group number is retired: no group has it now, and none ever will. */
@@ -147,6 +157,31 @@ public record Directory(
         var all = new ArrayList<>(locations);
         all.add(location);
         return new Directory(version + 1, location.group(), all, zones, sites, placement);
+    }
+
+    /** Whether so many more placed groups can be created. */
+    public boolean hasRoomFor(int groups) {
+        return locations.size() + groups <= CLUSTER_LOCATIONS_MAX
+                && last.value() < GroupId.REPLICA_LOGS_FROM - groups;
+    }
+
+    /** A copy with one more keyspace, whose partitions get the next group numbers. */
+    public Directory withPartitions(Keyspace keyspace, int depth, List<Route.InGroup> groups) {
+        Directory next = this;
+        for (int i = 0; i < groups.size(); i++) {
+            var partition = new Partition(i, groups.size(), depth, false);
+            next =
+                    next.with(
+                            keyspace.with(partition.shareOf(keyspace.limits())),
+                            groups.get(i).withPartition(Optional.of(partition)));
+        }
+        return next;
+    }
+
+    /** A copy in which the partitions of a keyspace are to be deleted. */
+    Directory deleting(int keyspace) {
+        return changing(
+                location -> location.keyspace().id() == keyspace, KeyspaceLocation::deleting);
     }
 
     /** This directory without a keyspace's location; unchanged if it has none. */

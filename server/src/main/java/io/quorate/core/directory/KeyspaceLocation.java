@@ -6,6 +6,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingAlteration;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Partition;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
@@ -39,7 +40,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
      */
     KeyspaceLocation restored(long clusterId, List<NodeId> nodes) {
         return switch (route) {
-            case Route.InGroup(EngineKind engine, _, var placed, var load) ->
+            case Route.InGroup(EngineKind engine, _, var placed, var load, var partition) ->
                     new KeyspaceLocation(
                             group,
                             keyspace,
@@ -48,7 +49,8 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                                                     Route.InGroup.placedOn(
                                                             engine, old.copies(), nodes, List.of()))
                                     .orElse(new Route.InGroup(engine, Members.NONE))
-                                    .withLoad(load));
+                                    .withLoad(load)
+                                    .withPartition(partition));
             case Route.OnRing(Ring old) -> on(old.restored(clusterId));
         };
     }
@@ -73,6 +75,11 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     /** The load that the keyspace's group begins with, if any. */
     public Optional<Route.InitialLoad> initialLoad() {
         return route instanceof Route.InGroup group ? group.load() : Optional.empty();
+    }
+
+    /** Which part of the keyspace lives here; empty if all of it does. */
+    public Optional<Partition> partition() {
+        return route instanceof Route.InGroup group ? group.partition() : Optional.empty();
     }
 
     /** The id under which a node takes part in this group or ring; empty if it does not. */
@@ -124,11 +131,14 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     }
 
     KeyspaceLocation on(ReplicaSet replicas) {
-        var old = (Route.InGroup) route;
-        return new KeyspaceLocation(
-                group,
-                keyspace,
-                new Route.InGroup(old.engine(), old.founders(), Optional.of(replicas), old.load()));
+        return new KeyspaceLocation(group, keyspace, ((Route.InGroup) route).on(replicas));
+    }
+
+    KeyspaceLocation deleting() {
+        return route instanceof Route.InGroup old
+                ? new KeyspaceLocation(
+                        group, keyspace, old.withPartition(partition().map(Partition::deleting)))
+                : this;
     }
 
     private KeyspaceLocation on(Ring ring) {

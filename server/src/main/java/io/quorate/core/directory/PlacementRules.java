@@ -9,6 +9,7 @@ import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.PlacementChange.BeginMove;
 import io.quorate.core.placement.PlacementChange.CancelMove;
 import io.quorate.core.placement.PlacementChange.CancelSwitchover;
+import io.quorate.core.placement.PlacementChange.DeletePartitions;
 import io.quorate.core.placement.PlacementChange.EndMove;
 import io.quorate.core.placement.PlacementChange.MoveRing;
 import io.quorate.core.placement.PlacementChange.SetCopies;
@@ -74,6 +75,7 @@ public final class PlacementRules {
             }
             case SetPaused(boolean isPaused) -> directory.with(settings.withPause(isPaused));
             case SetVoters(int voters) -> directory.with(settings.withVoters(voters));
+            case DeletePartitions(int keyspace) -> directory.deleting(keyspace);
         };
     }
 
@@ -162,7 +164,7 @@ public final class PlacementRules {
                                     && (isDraining
                                             || !directory.placement().draining().contains(node)),
                             node + " is not a member");
-            case SetPaused _ -> Optional.empty();
+            case SetPaused _, DeletePartitions _ -> Optional.empty();
             case SetVoters(int voters) ->
                     when(
                             voters < 0 || voters > PlacementSettings.VOTERS_MAX,

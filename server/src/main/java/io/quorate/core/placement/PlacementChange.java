@@ -73,6 +73,9 @@ public sealed interface PlacementChange {
 
     record SetVoters(int voters) implements PlacementChange {}
 
+    /** Records that a partitioned keyspace is to be deleted. The leaders of its groups do that. */
+    record DeletePartitions(int keyspace) implements PlacementChange {}
+
     /** The kinds of changes. Never reorder: constants are stored by ordinal. */
     enum Kind {
         BEGIN_MOVE,
@@ -84,7 +87,8 @@ public sealed interface PlacementChange {
         SET_VOTERS,
         SWITCHOVER,
         MOVE_RING,
-        CANCEL_SWITCHOVER
+        CANCEL_SWITCHOVER,
+        DELETE_PARTITIONS
     }
 
     default void write(RowWriter to) {
@@ -123,6 +127,7 @@ public sealed interface PlacementChange {
             case SetDraining it -> to.choice(Kind.SET_DRAINING).node(it.node).flag(it.isDraining);
             case SetPaused it -> to.choice(Kind.SET_PAUSED).flag(it.isPaused);
             case SetVoters it -> to.choice(Kind.SET_VOTERS).varint(it.voters);
+            case DeletePartitions it -> to.choice(Kind.DELETE_PARTITIONS).varint(it.keyspace);
         }
     }
 
@@ -160,6 +165,7 @@ public sealed interface PlacementChange {
             case SET_DRAINING -> new SetDraining(from.node(), from.flag());
             case SET_PAUSED -> new SetPaused(from.flag());
             case SET_VOTERS -> new SetVoters(from.intVarint());
+            case DELETE_PARTITIONS -> new DeletePartitions(from.intVarint());
         };
     }
 }

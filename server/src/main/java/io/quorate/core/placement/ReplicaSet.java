@@ -163,4 +163,11 @@ public record ReplicaSet(
                 from.varint(),
                 from.optional(() -> ReplicaMove.read(from)));
     }
+
+    /** Whether half or more of the voters are on nodes that were removed from the cluster. */
+    public boolean isLost(Members cluster) {
+        SortedSet<NodeId> left = NodeId.nodesOf(voters());
+        left.retainAll(cluster.ids());
+        return 2 * left.size() <= voters().size();
+    }
 }

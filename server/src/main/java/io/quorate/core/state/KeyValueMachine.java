@@ -537,6 +537,8 @@ public final class KeyValueMachine {
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, this::nextRevision);
             case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
+            case Command.CreatePartitionedKeyspace create ->
+                    directory.create(create, pending::advance);
             case Command.AlterRing alter -> directory.alter(alter, pending::advance);
             case Command.ChangeRing change ->
                     directory.update(it -> it.after(change, members.now()));

@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Partition;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.Engine;
@@ -200,6 +201,7 @@ public final class GroupReconciler {
             ManagedGroup managed = groups.get(location.group());
             if (managed != null && managed.isIdleLeader()) syncMembers(managed, cluster);
             if (managed != null && managed.isIdleLeader()) upgradeVersion(managed);
+            if (managed != null && managed.isIdleLeader()) deleteIfAsked(managed);
         }
         transferIfIsolated(nowNanos);
         var voters = new TreeSet<>(first().engine.view().members().nextVoters());
@@ -287,6 +289,16 @@ public final class GroupReconciler {
             managed.propose(new Command.RaiseVersion(version));
     }
 
+    /** Deletes a partition's keys, once group 1 has logged the deletion of its keyspace. */
+    private void deleteIfAsked(ManagedGroup managed) {
+        directory
+                .find(managed.group)
+                .filter(its -> its.partition().filter(Partition::isDeleting).isPresent())
+                .map(its -> its.keyspace().id())
+                .filter(managed.state.keyspaces()::isLive)
+                .ifPresent(id -> managed.propose(new Command.DeleteKeyspace(id)));
+    }
+
     private void recordZones() {
         KeyValueMachine state = first().state;
         if (state.clusterVersion() < ClusterVersion.WITH_GROUPS) return;
@@ -297,10 +309,11 @@ public final class GroupReconciler {
     /**
      * Removes a keyspace from the directory, which frees its name, once the keyspace's own group
      * has deleted it. Because of this order, no write to the old keyspace succeeds after the name
-     * is free.
+     * is free. {@link PlacementReconciler} does this for partitions.
      */
     private void freeNames() {
         for (KeyspaceLocation location : first().state.directory().locations()) {
+            if (location.partition().isPresent()) continue;
             ManagedGroup managed = groups.get(location.group());
             int keyspace = location.keyspace().id();
             if (managed != null && managed.state.keyspaces().isDeleted(keyspace)) {

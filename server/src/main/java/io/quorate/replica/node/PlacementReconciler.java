@@ -3,6 +3,7 @@ package io.quorate.replica.node;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Partition;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.ReplicaSetSync.Progress;
@@ -193,7 +194,9 @@ public final class PlacementReconciler {
     private void lead(long nowNanos, ManagedGroup first) {
         Directory directory = first.state.directory();
         for (KeyspaceLocation location : directory.locations())
-            location.placed().flatMap(set -> conclusion(location, set)).ifPresent(first::propose);
+            deletion(location, first)
+                    .or(() -> location.placed().flatMap(set -> conclusion(location, set)))
+                    .ifPresent(first::propose);
         // A removed member is no longer draining, so that the cluster can stop using placement.
         for (NodeId node : directory.placement().draining()) {
             if (first.state.members().filter(members -> members.isRemoved(node)).isPresent())
@@ -228,13 +231,47 @@ public final class PlacementReconciler {
         }
     }
 
-    /** The entry that records what a group has decided: its deletion, or the end of its move. */
+    /**
+     * The entry that removes a keyspace from the directory, once its groups have deleted it. If
+     * only some partitions have, as in a backup from the middle of a deletion, the others are told
+     * to.
+     */
+    private Optional<Command> deletion(KeyspaceLocation location, ManagedGroup first) {
+        int keyspace = location.keyspace().id();
+        Optional<Command> removal = Optional.of(new Command.DeleteKeyspace(keyspace));
+        Optional<Partition> partition = location.partition();
+        if (partition.isEmpty()) return removal.filter(_ -> isDeleted(location));
+        if (!partition.get().isDeleting())
+            return isDeleted(location)
+                    ? Optional.of(
+                            new Command.ChangePlacement(
+                                    new PlacementChange.DeletePartitions(keyspace)))
+                    : Optional.empty();
+        if (partition.get().index() > 0) return Optional.empty();
+        Members cluster = first.engine.view().members();
+        return removal.filter(
+                _ ->
+                        first.state.directory().allOf(location).stream()
+                                .allMatch(
+                                        its ->
+                                                isDeleted(its)
+                                                        || its.placed()
+                                                                .orElseThrow()
+                                                                .isLost(cluster)));
+    }
+
+    private boolean isDeleted(KeyspaceLocation location) {
+        return location.placed()
+                .flatMap(set -> reports.lastLeader(location.group(), set))
+                .filter(leader -> leader.report().contents().isEmpty())
+                .isPresent();
+    }
+
+    /** The entry that records how a group has ended its move. */
     private Optional<Command> conclusion(KeyspaceLocation location, ReplicaSet set) {
-        Optional<Leadership> report =
-                reports.lastLeader(location.group(), set).map(NodeReports.Leader::report);
-        if (report.isPresent() && report.get().contents().isEmpty())
-            return Optional.of(new Command.DeleteKeyspace(location.keyspace().id()));
-        return report.filter(its -> set.move().isPresent() && its.move() == set.moves())
+        return reports.lastLeader(location.group(), set)
+                .map(NodeReports.Leader::report)
+                .filter(its -> set.move().isPresent() && its.move() == set.moves())
                 .map(Leadership::progress)
                 .filter(Progress::isFinal)
                 .map(

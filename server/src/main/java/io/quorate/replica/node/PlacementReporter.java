@@ -114,7 +114,7 @@ final class PlacementReporter {
         Optional<Keyspace> keyspace = state.keyspaces().named(location.keyspace().name());
         return new Leadership(
                 managed.engine.view().round(),
-                keyspace.map(its -> new Contents(its.limits(), its.usage())),
+                keyspace.map(its -> new Contents(its.limits(), its.usage(), state.revision())),
                 state.accounts().version(),
                 set.moves(),
                 ReplicaSetSync.progress(set, applied, managed::hasData),

@@ -58,7 +58,9 @@ public final class PlacementCodec {
 
     private static void write(RowWriter to, Contents contents) {
         contents.limits().write(to);
-        to.varint(contents.usage().keys()).varint(contents.usage().bytes());
+        to.varint(contents.usage().keys())
+                .varint(contents.usage().bytes())
+                .varint(contents.revision());
     }
 
     /** Decodes a message; empty if the bytes are malformed. */
@@ -89,7 +91,8 @@ public final class PlacementCodec {
                         () ->
                                 new Contents(
                                         KeyspaceLimits.read(from),
-                                        new Usage(from.varint(), from.varint()))),
+                                        new Usage(from.varint(), from.varint()),
+                                        from.varint())),
                 from.varint(),
                 from.varint(),
                 from.choice(ReplicaSetSync.Progress.values()),

@@ -51,7 +51,7 @@ public sealed interface PlacementMessage extends PeerMessage {
             SortedSet<NodeId> voters) {}
 
     /** What only a keyspace's own group knows of it. */
-    record Contents(KeyspaceLimits limits, Usage usage) {}
+    record Contents(KeyspaceLimits limits, Usage usage, long revision) {}
 
     /** The planner asks the leader of the message's group to hand over to the replica on a node. */
     record TransferLeadership(NodeId to) implements PlacementMessage {

@@ -56,12 +56,16 @@ public record PlacementStatus(
             Optional<NodeId> leader,
             long bytes,
             Optional<Move> move,
-            Optional<MovePlan.Obstacle> obstacle) {
+            Optional<MovePlan.Obstacle> obstacle,
+            Optional<PartitionReport> partition) {
 
         public boolean lacksCopies() {
             return copiesUp < copies;
         }
     }
+
+    /** A partition's number, and what its leader last reported. */
+    public record PartitionReport(int index, Optional<PlacementMessage.Contents> contents) {}
 
     /**
      * An open move.
@@ -107,7 +111,9 @@ public record PlacementStatus(
             if (location.placed().isEmpty()) continue;
             ReplicaSet set = location.placed().get();
 
-            Optional<NodeId> last = reports.lastLeader(id, set).map(NodeReports.Leader::node);
+            Optional<NodeReports.Leader> leader = reports.lastLeader(id, set);
+            Optional<NodeId> last = leader.map(NodeReports.Leader::node);
+            var contents = leader.flatMap(its -> its.report().contents());
             groups.add(
                     new Group(
                             id,
@@ -123,7 +129,9 @@ public record PlacementStatus(
                                     .map(ClusterState.Group::leader),
                             storeBytes(reports, last, id),
                             set.move().map(_ -> move(id, set, reports, ageNanos)),
-                            obstacle));
+                            obstacle,
+                            location.partition()
+                                    .map(its -> new PartitionReport(its.index(), contents))));
         }
         return new PlacementStatus(settings, nodes, groups, rings);
     }
@@ -157,7 +165,8 @@ public record PlacementStatus(
                 Optional.empty(),
                 cluster.bytes(location.group()),
                 Optional.of(move).filter(its -> its.from.isPresent() || its.to.isPresent()),
-                obstacle);
+                obstacle,
+                Optional.empty());
     }
 
     private static Move move(GroupId group, ReplicaSet set, NodeReports reports, long ageNanos) {

@@ -8,6 +8,7 @@ import {takeChanges} from "./changes.js";
 import {showGroups} from "./groups.js";
 import {showKeys} from "./keys.js";
 import {showMembers} from "./members.js";
+import {showPartitions} from "./partitions.js";
 import {showPlacement} from "./placement.js";
 import {showRings} from "./rings.js";
 import {showStandby} from "./standby.js";
@@ -43,6 +44,7 @@ function takeMoment(now) {
   showMembers(now, moments.at(-2));
   showGroups(now, moments.at(-2));
   showPlacement(now);
+  showPartitions(now, moments.at(-Math.min(moments.length, 10)));
   showRings(now, moments.at(-2));
   showStandby(now);
   showTransactions(now);

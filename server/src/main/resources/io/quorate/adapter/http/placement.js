@@ -18,7 +18,7 @@ function note({move, obstacle, bytes}) {
 }
 
 function groupRow(group, members) {
-  const row = rowOf(group.keyspace);
+  const row = rowOf(group.keyspace + (group.partition ? ` #${group.partition.index}` : ""));
   cell(row, `${group.up} of ${group.copies}`);
   members.forEach(({id}) => cell(row, role(group, id)));
   cell(row, note(group));

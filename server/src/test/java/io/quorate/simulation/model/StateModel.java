@@ -230,6 +230,7 @@ public final class StateModel {
                     Command.TxnStep _,
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
+                    Command.CreatePartitionedKeyspace _,
                     Command.AlterKeyspace _,
                     Command.AlterRing _,
                     Command.DeleteKeyspace _,

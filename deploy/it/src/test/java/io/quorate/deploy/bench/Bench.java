@@ -40,6 +40,8 @@ import java.util.Locale;
             TenMillionKeys.class,
             ManyGroups.class,
             ScaleOut.class,
+            PartitionComparison.class,
+            LargePartitions.class,
             ReplicaMoves.class,
             ForwardedCalls.class,
             Tenants.class,

@@ -9,16 +9,20 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Three real nodes whose links to each other can be cut. Clients reach all of them throughout. */
+/** Real nodes whose links to each other can be cut. Clients reach all of them throughout. */
 public final class PartitionableCluster implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Map<String, TcpProxy> proxies = new TreeMap<>();
     private final StringJoiner members = new StringJoiner(",");
 
-    /** Nothing runs yet. */
+    /** Three nodes. Nothing runs yet. */
     public PartitionableCluster(String test) {
-        cluster = LocalCluster.of(test, 3);
+        this(test, 3);
+    }
+
+    public PartitionableCluster(String test, int size) {
+        cluster = LocalCluster.of(test, size);
         for (KvdNode node : cluster.nodes()) {
             proxies.put(node.id(), TcpProxy.to(node.peerAddress()));
             members.add(node.id() + "=" + proxies.get(node.id()).address());

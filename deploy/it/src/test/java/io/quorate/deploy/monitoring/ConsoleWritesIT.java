@@ -53,6 +53,7 @@ class ConsoleWritesIT {
                 replacesAValueOfAQuorumKeyspace(cluster, browser);
                 knowsNothingOfAWriteWhoseResponseIsLost(browser);
                 refusesOthers(leader);
+                showsPartitions(cluster, browser);
 
                 browser.prefer("dark");
                 browser.go("http://" + leader.httpAddress() + "/console");
@@ -63,6 +64,17 @@ class ConsoleWritesIT {
                 for (KvdNode follower : followers) follower.resume();
             }
         }
+    }
+
+    private static void showsPartitions(LocalCluster cluster, Chromium browser) {
+        cluster.kvctl(
+                0, "keyspace", "create", "split", "--partitions", "2", "--partition-depth", "1");
+        for (int i = 0; i < 4; i++)
+            cluster.kvctl(0, "put", "--keyspace", "split", "big/" + i, "v".repeat(300_000));
+        browser.await("document.querySelectorAll('#partitions tr').length === 2");
+        browser.await(
+                "/split #[01]41.1 MiB[0-9]+far"
+                        + " larger/.test(document.getElementById('partitions').textContent)");
     }
 
     private static void replacesAValueOfAQuorumKeyspace(LocalCluster cluster, Chromium browser) {

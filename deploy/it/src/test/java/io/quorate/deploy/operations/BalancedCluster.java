@@ -1,6 +1,7 @@
 package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
@@ -133,11 +134,14 @@ final class BalancedCluster implements AutoCloseable {
         return client.keyspaces().describe(kind.keyspace()).keyspace().ring().orElseThrow();
     }
 
-    Placement.Group placedGroup() {
-        return client.placement().status().groups().stream()
-                .filter(group -> group.keyspace().equals(KeyspaceKind.PLACED.keyspace()))
-                .findAny()
-                .orElseThrow(() -> new AssertionError("the placed group is not listed"));
+    /** The groups of a placed or partitioned keyspace. */
+    List<Placement.Group> placedGroups(KeyspaceKind kind) {
+        List<Placement.Group> groups =
+                client.placement().status().groups().stream()
+                        .filter(group -> group.keyspace().equals(kind.keyspace()))
+                        .toList();
+        assertFalse(groups.isEmpty(), () -> "no group of " + kind.keyspace() + " is listed");
+        return groups;
     }
 
     GroupStatus group(KeyspaceKind kind) {

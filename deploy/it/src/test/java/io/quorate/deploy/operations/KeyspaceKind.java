@@ -13,6 +13,7 @@ enum KeyspaceKind {
     RAFT(ConsistencyModel.REGISTER, "--group new --engine raft", 0),
     PAXOS(ConsistencyModel.REGISTER, "--group new --engine paxos", 2),
     PLACED(ConsistencyModel.REGISTER, "--group new --copies 3", 0),
+    PARTITIONED(ConsistencyModel.REGISTER, "--partitions 2 --partition-depth 2", 0),
     SIBLINGS(ConsistencyModel.SIBLINGS, "--replication quorum --conflict siblings", 0),
     LWW(ConsistencyModel.REGISTER, "--replication quorum --conflict lww", 0),
     COUNTER(QuorumSettings.Conflict.COUNTER),
@@ -67,12 +68,17 @@ enum KeyspaceKind {
     /** Those that release 0.2.0 has. */
     static List<KeyspaceKind> released() {
         return Arrays.stream(values())
-                .filter(kind -> !kind.isDataType() && kind != PLACED)
+                .filter(kind -> !kind.isDataType() && !kind.isPlaced())
                 .toList();
     }
 
     String keyspace() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether the planner chooses the members of its groups. */
+    boolean isPlaced() {
+        return this == PLACED || this == PARTITIONED;
     }
 
     boolean isRing() {

@@ -97,7 +97,7 @@ final class Operator {
 
     /** A replica of the placed group moves by hand, and then a drain moves its leader's. */
     void moveReplicas() {
-        List<String> holders = cluster.placedGroup().replicas();
+        List<String> holders = cluster.placedGroups(KeyspaceKind.PLACED).getFirst().replicas();
         String free = draw(cluster.ids().stream().filter(id -> !holders.contains(id)).toList());
         String move = "group move --wait " + KeyspaceKind.PLACED.keyspace() + " ";
         assertRefused(
@@ -261,13 +261,13 @@ final class Operator {
         commands.forEach(command -> cluster.change(command + " --wait"));
     }
 
-    /** A bad deployment changes one key and adds another, in each keyspace with a history. */
+    /** A bad deployment changes one key and adds another, in each keyspace with one history. */
     void rewind() {
         String prefix = "deployment" + ++deployments + "/";
         for (KeyspaceKind kind : KeyspaceKind.operated()) {
             String where = " --keyspace " + kind.keyspace();
             String rewind = "rewind --prefix " + prefix + where + " --to-revision ";
-            if (kind.isRing()) {
+            if (kind.isRing() || kind == KeyspaceKind.PARTITIONED) {
                 cluster.kvctl(rewind + 1).expect(1);
                 continue;
             }
@@ -425,8 +425,8 @@ final class Operator {
         return Eventually.get(
                 () -> {
                     String leader =
-                            kind == KeyspaceKind.PLACED
-                                    ? cluster.placedGroup().leader()
+                            kind.isPlaced()
+                                    ? cluster.placedGroups(kind).getFirst().leader()
                                     : cluster.group(kind).leader();
                     assertTrue(
                             cluster.ids().contains(leader),

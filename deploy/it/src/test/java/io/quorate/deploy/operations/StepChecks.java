@@ -82,14 +82,14 @@ final class StepChecks implements AutoCloseable {
                         ring.replicas().size() == ConsistencyModel.COPIES
                                 && ids.containsAll(ring.replicas());
                 assertTrue(isSettled && isWhole, () -> "the members are " + ids + ": " + ring);
-            } else if (kind == KeyspaceKind.PLACED) {
-                Placement.Group group = cluster.placedGroup();
-                assertTrue(
-                        group.move().isEmpty()
-                                && group.learners().isEmpty()
-                                && group.replicas().size() == group.copies()
-                                && ids.containsAll(group.replicas()),
-                        () -> "the members are " + ids + ": " + group);
+            } else if (kind.isPlaced()) {
+                for (Placement.Group group : cluster.placedGroups(kind))
+                    assertTrue(
+                            group.move().isEmpty()
+                                    && group.learners().isEmpty()
+                                    && group.replicas().size() == group.copies()
+                                    && ids.containsAll(group.replicas()),
+                            () -> "the members are " + ids + ": " + group);
             } else {
                 GroupStatus group = cluster.group(kind);
                 assertEquals(ids, group.voters().stream().sorted().toList(), group::toString);

@@ -40,6 +40,18 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return outcome;
     }
 
+    /** Creates all partitions of a keyspace, or none. */
+    public Outcome create(Command.CreatePartitionedKeyspace command, LongSupplier nextRevision) {
+        if (!now().hasRoomFor(command.groups().size())
+                && !keyspaces.isTaken(command.keyspace().name()))
+            return new Outcome.Refused(
+                    new Rejection.TooManyGroups(Directory.CLUSTER_LOCATIONS_MAX));
+        Outcome outcome = keyspaces.create(command.keyspace(), nextRevision);
+        if (outcome instanceof Outcome.OfKeyspace created)
+            set(now().withPartitions(created.keyspace(), command.depth(), command.groups()));
+        return outcome;
+    }
+
     /** Alters a quorum keyspace, and its directory entry, where its replicas read its limits. */
     public Outcome alter(Command.AlterRing command, LongSupplier nextRevision) {
         Outcome outcome = keyspaces.alter(command.keyspace(), nextRevision);

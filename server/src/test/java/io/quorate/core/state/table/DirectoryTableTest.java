@@ -32,11 +32,13 @@ import io.quorate.core.store.Store;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 final class DirectoryTableTest {
 
@@ -186,5 +188,35 @@ final class DirectoryTableTest {
         apply(follow);
         apply(new Command.ChangeRing(new GroupId(3), new RingChange.Joined(1)));
         assertEquals(changed, new KeyValueMachine(store).directory());
+    }
+
+    @Test
+    void allPartitionsAreCreatedOrNone() {
+        for (int i = 0; i < Directory.CLUSTER_LOCATIONS_MAX / 128; i++)
+            assertInstanceOf(Outcome.OfKeyspace.class, createPartitioned("k" + i, 128));
+        Directory before = state.directory();
+        assertInstanceOf(Outcome.Refused.class, createPartitioned("late", 128));
+        assertInstanceOf(Outcome.Refused.class, createPartitioned("k0", 2));
+        assertEquals(before, state.directory());
+        assertEquals(Optional.empty(), state.keyspaces().named("late"));
+        assertEquals(before, new KeyValueMachine(store).directory());
+
+        List<KeyspaceLocation> second = before.allOf(before.named("k1").orElseThrow());
+        assertEquals(
+                IntStream.range(130, 258).mapToObj(GroupId::new).toList(),
+                second.stream().map(KeyspaceLocation::group).toList());
+        assertEquals(127, second.getLast().partition().orElseThrow().index());
+    }
+
+    private Outcome createPartitioned(String name, int count) {
+        var route =
+                Route.InGroup.placedOn(EngineKind.RAFT, 1, List.of(new NodeId("n1")), List.of())
+                        .inEpoch(0);
+        return apply(
+                new Command.CreatePartitionedKeyspace(
+                        new Command.CreateKeyspace(
+                                name, Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE),
+                        1,
+                        Collections.nCopies(count, route)));
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.client.core.Routing;
 import io.quorate.client.internal.Log;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.KeyspaceRoute;
+import io.quorate.wire.Partitioner;
 
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,9 @@ public final class Routes {
 
     /** For each keyspace name, the highest group number of a deleted keyspace with that name. */
     private final Map<String, Integer> ofEndedGroups = new HashMap<>();
+
+    /** How each partitioned keyspace is spread, by the group of its partition 0. */
+    private final Map<Integer, Partitioner> partitioners = new HashMap<>();
 
     private long clusterId;
     private long turns;
@@ -96,6 +100,7 @@ public final class Routes {
             keyspaces.clear();
             others.clear();
             ofEndedGroups.clear();
+            partitioners.clear();
         }
     }
 
@@ -108,7 +113,16 @@ public final class Routes {
     int groupOf(KeyspaceRoute route) {
         int number = groupNumber(route.getGroup());
         if (route.getQuorum()) group(number).markAsRing();
+        if (route.getPartitioning().getCount() > 0)
+            partitioners.put(number, Partitioner.of(route.getPartitioning()));
         return number;
+    }
+
+    /** How the keyspace whose route names this group is partitioned; empty if it is not. */
+    public Optional<Partitioner> partitioner(int group) {
+        return partitioners.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(partitioners.get(group));
     }
 
     /**
@@ -120,6 +134,7 @@ public final class Routes {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
         if (group == Floors.FIRST_GROUP) return;
         ofEndedGroups.merge(keyspace, group, Math::max);
+        partitioners.remove(group);
         Optional.ofNullable(others.remove(group)).ifPresent(GroupHandle::markAsEnded);
     }
 

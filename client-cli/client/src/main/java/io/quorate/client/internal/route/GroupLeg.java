@@ -10,7 +10,9 @@ import io.quorate.client.internal.call.GroupHandle;
 import io.quorate.client.internal.call.Registration;
 import io.quorate.client.internal.call.ResponseHandler;
 import io.quorate.client.internal.call.UnaryCall;
+import io.quorate.wire.Partitioner;
 
+import java.util.BitSet;
 import java.util.Optional;
 
 /**
@@ -26,6 +28,14 @@ public record GroupLeg(
         Optional<Registration> registration,
         long deadlineNanos,
         Optional<RoutedCall<?>> router) {
+
+    /** The partitions of a call that needs several. */
+    public record Spread(Partitioner partitioner, BitSet partitions) {}
+
+    /** Present if a member must merge the call, which then needs a gRPC call of its own. */
+    public Optional<Spread> spread() {
+        return router.flatMap(call -> call.spread);
+    }
 
     /** The call's sequence number, in the order that calls began; 0 if it cannot be rerouted. */
     public long turn() {

@@ -2,6 +2,7 @@ package io.quorate.client.internal.route;
 
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.Floors;
+import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.CallerTask;
@@ -11,11 +12,14 @@ import io.quorate.client.internal.call.Failures.NotSentException;
 import io.quorate.client.internal.call.GroupHandle;
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.call.Registration;
+import io.quorate.wire.Partitioner;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -29,9 +33,14 @@ import java.util.function.Function;
  */
 public final class RoutedCall<C extends LoopTask> extends CallerTask {
 
+    private static final String NEEDS_PARTITION_KEY =
+            "each partition of the keyspace has leases and revisions of its own:"
+                    + " choose one with partitionOf(key), or with kvctl's --partition-key";
+
     private final String keyspace;
     private final OptionalInt given;
     private final RoutingMode mode;
+    private final CallKeys keys;
     private final Optional<GroupRegistrations> registrations;
     private final Function<GroupLeg, C> maker;
     private final Consumer<Failure> failed;
@@ -39,6 +48,12 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     private Map<Integer, Failure> refusals = Map.of();
     private Optional<C> call = Optional.empty();
     private GroupHandle group;
+
+    /** The group that the keyspace's route names. That of a partition may have a higher number. */
+    private int routed;
+
+    /** The partitions that the call needs, if these are several. A member then merges them. */
+    Optional<GroupLeg.Spread> spread = Optional.empty();
 
     /** The call's place in the order in which the client's calls began on the event loop. */
     long turn;
@@ -56,6 +71,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
             OptionalInt given,
             long deadlineNanos,
             RoutingMode mode,
+            CallKeys keys,
             Optional<GroupRegistrations> registrations,
             Function<GroupLeg, C> maker,
             Consumer<Failure> failed) {
@@ -63,6 +79,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         this.keyspace = keyspace;
         this.given = given;
         this.mode = mode;
+        this.keys = keys;
         this.registrations = registrations;
         this.maker = maker;
         this.failed = failed;
@@ -104,6 +121,33 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
             failed.accept(refusals.get(number));
             return;
         }
+        routed = number;
+        Optional<Partitioner> partitioner =
+                given.isPresent() ? Optional.empty() : core.routes.partitioner(number);
+        spread = Optional.empty();
+        if (partitioner.isPresent()) enterPartition(partitioner.get());
+        else enterGroup(number);
+    }
+
+    /** A call for several partitions goes to any of them, so that all members share the merging. */
+    private void enterPartition(Partitioner partitioner) {
+        BitSet partitions = keys.in(partitioner);
+        if (partitions.isEmpty()) {
+            failed.accept(
+                    new Failure(
+                            Outcome.NOT_DONE,
+                            Reason.UNSUPPORTED,
+                            NEEDS_PARTITION_KEY,
+                            LeaderHint.NONE));
+        } else if (partitions.cardinality() == 1) {
+            enterGroup(routed + partitions.nextSetBit(0));
+        } else {
+            spread = Optional.of(new GroupLeg.Spread(partitioner, partitions));
+            enterGroup(routed + ThreadLocalRandom.current().nextInt(partitioner.count()));
+        }
+    }
+
+    private void enterGroup(int number) {
         group = core.routes.group(number);
         var lookup = registrations.map(all -> all.in(group));
         if (lookup.isEmpty()) send(Optional.empty());
@@ -149,7 +193,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     /** Sends the call on to another group if its keyspace has moved. Returns whether it did. */
     boolean reroutes(Failure why) {
         if (given.isPresent()) return false;
-        int asked = group.number;
+        int asked = routed;
         boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
         // "Lease not found" from the metadata group may mean that the cached route is stale, and
         // the keyspace is now in another group. A lease request names no keyspace, so the metadata

@@ -1,0 +1,21 @@
+package io.quorate.cli.base;
+
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Option;
+
+import java.util.Optional;
+
+/** The option of commands that act on one group, which chooses among a keyspace's partitions. */
+public final class PartitionKeyOption {
+
+    @Option(
+            names = "--partition-key",
+            paramLabel = "KEY",
+            description = "In a partitioned keyspace: use the partition that holds KEY.")
+    private Optional<String> key = Optional.empty();
+
+    public KvClient of(KvClient client) {
+        return key.map(Subcommand::bytes).map(client::partitionOf).orElse(client);
+    }
+}

@@ -1,0 +1,2 @@
+/** Keyspaces that are spread over several groups. */
+package io.quorate.deploy.partition;

@@ -1,0 +1,200 @@
+package io.quorate.api.partition;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.call.WireKeys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.concurrent.Future;
+
+/**
+ * Merges the partitions' keys in ascending order. It reads a few from each, and more from a
+ * partition only when that has the next key. So its memory does not grow with the range, and a
+ * limit bounds its work. Runs on the event loop.
+ */
+final class KeyOrderMerge {
+
+    /** How much is read ahead, from all partitions together. */
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** The buffers and a page. */
+    private static final int MEBIBYTES = 2;
+
+    /** A client that reads nothing for this long gives up its memory, and later reads again. */
+    private static final long STALL_MILLIS_MAX = 1_000;
+
+    private static final long MEMORY_RETRY_MILLIS = 50;
+
+    /** The keys of one partition that were read, and not sent yet. */
+    private static final class Source {
+        final GroupId group;
+        final long revision;
+        final Deque<KeyValue> kvs = new ArrayDeque<>();
+
+        /** The first key in {@code kvs}. Without one: where the next read begins. */
+        ByteString next = ByteString.EMPTY;
+
+        long keysPerRead;
+        boolean hasMore;
+        boolean isNextLarge;
+
+        Source(ResponseHeader first, long keysPerRead) {
+            this.group = new GroupId(first.getGroup());
+            this.revision = first.getRevision();
+            this.keysPerRead = keysPerRead;
+        }
+    }
+
+    private final SplitCall<RangeResponse> call;
+    private final PartRequests parts;
+    private final MergeMemory memory;
+    private final int bytesPerRead;
+    private final PriorityQueue<Source> sources =
+            new PriorityQueue<>(
+                    Comparator.comparing(
+                            source -> source.next, ByteString.unsignedLexicographicalComparator()));
+    private final RangeResponse.Builder page = RangeResponse.newBuilder();
+    private Optional<Future<?>> timer = Optional.empty();
+    private long pageBytes;
+    private long left;
+    private boolean isReading = true;
+    private boolean hasMemory;
+
+    KeyOrderMerge(SplitCall<RangeResponse> call, PartRequests parts, MergeMemory memory) {
+        this.call = call;
+        this.parts = parts;
+        this.memory = memory;
+        this.bytesPerRead = BUFFER_BYTES / Math.max(1, parts.groups().size());
+        this.left = parts.limit();
+    }
+
+    /** Reads twice each partition's share of the limit, which is nearly always enough. */
+    void begin() {
+        memory.take(MEBIBYTES);
+        hasMemory = true;
+        call.onEnd(this::release);
+        call.onReady(this::merge);
+        long keys =
+                Math.min(
+                        left,
+                        Math.min(left, BUFFER_BYTES) * 2 / Math.max(1, parts.groups().size()) + 2);
+        call.askAll(
+                parts.groups(),
+                KvGrpc.getRangeMethod(),
+                group -> parts.first(group).setLimit(keys).setBytesMax(bytesPerRead).build(),
+                firsts -> {
+                    page.setHeader(
+                            parts.header(firsts.stream().map(RangeResponse::getHeader).toList()));
+                    firsts.forEach(first -> add(new Source(first.getHeader(), keys), first));
+                    resume();
+                });
+    }
+
+    private void add(Source source, RangeResponse read) {
+        if (read.getKvsCount() == 0) return;
+        memory.keysRead().add(read.getKvsCount());
+        source.next = read.getKvs(0).getKey();
+        source.isNextLarge = read.getValueOmitted();
+        source.hasMore = read.getMore() || source.isNextLarge;
+        if (!source.isNextLarge) source.kvs.addAll(read.getKvsList());
+        sources.add(source);
+    }
+
+    private void resume() {
+        isReading = false;
+        merge();
+    }
+
+    private void merge() {
+        if (isReading) return;
+        stopTimer();
+        while (left > 0 && !sources.isEmpty()) {
+            if (pageBytes >= MergedRanges.PAGE_BYTES) sendPage();
+            if (pageBytes == 0 && !call.isReady()) {
+                timer = Optional.of(call.schedule(STALL_MILLIS_MAX, this::dropBuffers));
+                return;
+            }
+            hasMemory = hasMemory || memory.free().tryAcquire(MEBIBYTES);
+            if (!hasMemory) {
+                timer = Optional.of(call.schedule(MEMORY_RETRY_MILLIS, this::merge));
+                return;
+            }
+            Source source = sources.remove();
+            if (source.kvs.isEmpty()) {
+                read(source);
+                return;
+            }
+            take(source);
+        }
+        call.finish(page.setLast(true).setMore(!sources.isEmpty()).build());
+    }
+
+    private void take(Source source) {
+        KeyValue kv = source.kvs.remove();
+        page.addKvs(kv);
+        pageBytes += kv.getSerializedSize();
+        left--;
+        if (source.kvs.isEmpty() && !source.hasMore) return;
+        source.next = source.kvs.isEmpty() ? after(kv.getKey()) : source.kvs.element().getKey();
+        sources.add(source);
+    }
+
+    /** The lowest bound above a key. A bound is no longer than the longest key. */
+    private static ByteString after(ByteString key) {
+        return key.size() < Limits.KEY_BYTES_MAX
+                ? key.concat(ByteString.copyFrom(new byte[1]))
+                : WireKeys.endOf(key);
+    }
+
+    /** A value that is larger than a partition's buffer is read alone, when it is its turn. */
+    private void read(Source source) {
+        isReading = true;
+        source.keysPerRead = Math.min(BUFFER_BYTES, 2 * source.keysPerRead);
+        RangeRequest.Builder request = parts.at(source.revision).setStart(source.next);
+        if (source.isNextLarge) request.setLimit(1);
+        else request.setLimit(Math.min(left, source.keysPerRead)).setBytesMax(bytesPerRead);
+        call.read(
+                source.group,
+                KvGrpc.getRangeMethod(),
+                request.build(),
+                keys -> add(source, keys),
+                this::resume);
+    }
+
+    private void sendPage() {
+        RangeResponse full = page.build();
+        page.clearKvs();
+        pageBytes = 0;
+        call.send(full);
+    }
+
+    private void dropBuffers() {
+        for (Source source : sources) {
+            source.hasMore = true;
+            source.kvs.clear();
+        }
+        release();
+    }
+
+    private void release() {
+        stopTimer();
+        if (hasMemory) memory.free().release(MEBIBYTES);
+        hasMemory = false;
+    }
+
+    private void stopTimer() {
+        timer.ifPresent(its -> its.cancel(false));
+        timer = Optional.empty();
+    }
+}

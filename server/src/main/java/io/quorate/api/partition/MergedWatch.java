@@ -1,0 +1,83 @@
+package io.quorate.api.partition;
+
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.KeyspaceResponse;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+import io.quorate.v1.WatchResponse;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One watch of several partitions. It passes on each partition's responses as they come, and adds
+ * the token from which a new watch can go on. It holds no events, so a slow client pauses the
+ * partitions' watches. Runs on the event loop.
+ */
+final class MergedWatch {
+
+    private final SplitCall<WatchResponse> call;
+    private final PartitionedKeyspace keyspace;
+    private final WatchRequest request;
+
+    /** The revision up to which the client has all changes of each partition. */
+    private final SortedMap<GroupId, Long> through = new TreeMap<>();
+
+    MergedWatch(SplitCall<WatchResponse> call, PartitionedKeyspace keyspace, WatchRequest request) {
+        this.call = call;
+        this.keyspace = keyspace;
+        this.request = request;
+    }
+
+    /** Finds each partition's revision before it opens any watch, so that every token is whole. */
+    void begin(List<GroupId> groups) {
+        if (request.getFromRevision() != 0)
+            throw KeyspaceErrors.needsOneGroup(
+                    "a watch from a revision", "go on from the token of a watch or a range");
+        RequestContext context = request.getContext();
+        if (!context.getRevisions().isEmpty()) {
+            open(keyspace.revisionsIn(context.getRevisions(), groups));
+            return;
+        }
+        var now =
+                DescribeKeyspaceRequest.newBuilder()
+                        .setName(context.getKeyspace())
+                        .setContext(PartitionedKeyspace.inPartition(context))
+                        .build();
+        call.askAll(
+                groups,
+                KeyspacesGrpc.getDescribeMethod(),
+                _ -> now,
+                parts ->
+                        open(
+                                PartitionedKeyspace.revisions(
+                                        parts.stream().map(KeyspaceResponse::getHeader).toList())));
+    }
+
+    private void open(SortedMap<GroupId, Long> after) {
+        through.putAll(after);
+        WatchRequest.Builder part =
+                request.toBuilder()
+                        .setContext(PartitionedKeyspace.inPartition(request.getContext()));
+        after.forEach(
+                (group, revision) ->
+                        call.relay(
+                                group,
+                                WatchGrpc.getWatchMethod(),
+                                part.setFromRevision(revision + 1).build(),
+                                response -> withToken(group, response)));
+    }
+
+    private WatchResponse withToken(GroupId group, WatchResponse response) {
+        through.put(group, response.getThrough());
+        WatchResponse.Builder next = response.toBuilder();
+        next.getHeaderBuilder()
+                .setRevisions(keyspace.token(response.getHeader().getEpoch(), through));
+        return next.build();
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.api.partition;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.call.Requests;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Builds the requests by which a range across partitions reads each of them. */
+final class PartRequests {
+
+    final RangeRequest whole;
+    private final PartitionedKeyspace keyspace;
+
+    /** The revisions at which the client wants the range; empty if it wants the present. */
+    private final SortedMap<GroupId, Long> given;
+
+    PartRequests(PartitionedKeyspace keyspace, RangeRequest whole) {
+        this.keyspace = keyspace;
+        this.whole = whole;
+        ByteString token = whole.getContext().getRevisions();
+        given = token.isEmpty() ? new TreeMap<>() : keyspace.revisionsIn(token, keyspace.groups());
+    }
+
+    /** The groups to read. At revision 0 a partition has no keys, and cannot be read. */
+    List<GroupId> groups() {
+        return keyspace.groups().stream()
+                .filter(group -> given.getOrDefault(group, 1L) > 0)
+                .toList();
+    }
+
+    /** The most keys that the client wants. */
+    long limit() {
+        return Requests.limit(whole.getLimit());
+    }
+
+    /** The first request to a partition, which fixes its revision. */
+    RangeRequest.Builder first(GroupId group) {
+        return given.isEmpty()
+                ? whole.toBuilder()
+                        .clearBytesMax()
+                        .setContext(PartitionedKeyspace.inPartition(whole.getContext()))
+                : at(given.get(group));
+    }
+
+    RangeRequest.Builder at(long revision) {
+        return whole.toBuilder()
+                .clearBytesMax()
+                .setContext(
+                        RequestContext.newBuilder()
+                                .setKeyspace(whole.getContext().getKeyspace())
+                                .setInPartition(true)
+                                .setKnowsPartitions(true)
+                                .setLevel(ConsistencyLevel.AT_REVISION)
+                                .setAtRevision(revision));
+    }
+
+    /** The header of all pages, from those of the first responses. */
+    ResponseHeader header(List<ResponseHeader> firsts) {
+        if (given.isEmpty()) return keyspace.headerOfRead(whole.getContext(), firsts);
+        long epoch = firsts.stream().mapToLong(ResponseHeader::getEpoch).max().orElse(0);
+        return keyspace.header(epoch)
+                .setLevel(ConsistencyLevel.AT_REVISION)
+                .setRevisions(keyspace.token(epoch, given))
+                .build();
+    }
+}

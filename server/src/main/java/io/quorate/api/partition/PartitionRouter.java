@@ -1,0 +1,265 @@
+package io.quorate.api.partition;
+
+import com.google.protobuf.Message;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.CallSplitter;
+import io.quorate.api.InnerCalls;
+import io.quorate.call.ApiError;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.WireKeys;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Limits;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.DeleteKeyspaceRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.LoadingGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.WatchRequest;
+import io.quorate.wire.Partitioner;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Decides which partitions serve a call, by its keys. A call may name the group of any partition,
+ * so no client can misplace a key, or read one partition by mistake. Runs on the event loop.
+ */
+public final class PartitionRouter implements CallSplitter {
+
+    /** The memory of all ranges that this node merges. */
+    private static final int MERGE_MEBIBYTES_MAX = 48;
+
+    private final Supplier<Directory> directory;
+    private final InnerCalls inner;
+    private final long clusterId;
+    private final NodeId node;
+    private final MergeMemory memory;
+
+    /** {@code directory} gives the newest one that this node has seen. */
+    public PartitionRouter(
+            Supplier<Directory> directory,
+            InnerCalls inner,
+            long clusterId,
+            NodeId node,
+            GrpcErrors errors) {
+        this.directory = directory;
+        this.inner = inner;
+        this.clusterId = clusterId;
+        this.node = node;
+        this.memory = new MergeMemory(new Semaphore(MERGE_MEBIBYTES_MAX), new LongAdder(), errors);
+    }
+
+    /** How many keys this node has read from partitions for merged ranges. Thread-safe. */
+    public long mergeKeysRead() {
+        return memory.keysRead().sum();
+    }
+
+    private Optional<PartitionedKeyspace> keyspaceOf(GroupId group) {
+        return group.isFirst()
+                ? Optional.empty()
+                : directory.get().find(group).flatMap(this::keyspaceAt);
+    }
+
+    private Optional<PartitionedKeyspace> keyspaceAt(KeyspaceLocation location) {
+        return location.partition()
+                .map(
+                        its ->
+                                new PartitionedKeyspace(
+                                        new GroupId(location.group().value() - its.index()),
+                                        WireKeys.partitioner(its),
+                                        clusterId,
+                                        node));
+    }
+
+    @Override
+    public Optional<StatusRuntimeException> whyNotIn(GroupId group, Object request) {
+        return keyspaceOf(group)
+                .filter(
+                        its ->
+                                !its.groups(its.partitioner().ofRequest(request)).stream()
+                                        .allMatch(group::equals))
+                .map(
+                        _ ->
+                                ApiError.UNSUPPORTED.notDone(
+                                        "the keyspace is partitioned, and a pipeline"
+                                                + " takes only the keys of the partition whose"
+                                                + " group it names: make single calls"
+                                                + " (Batching.NEVER), or use a client of"
+                                                + " release 0.4.0 or later"));
+    }
+
+    @Override
+    public <Q, A> Optional<ServerCallHandler<Q, A>> handler(
+            GroupId group, MethodDescriptor<Q, A> method, Q request) {
+        if (request instanceof MultiTxnRequest txn)
+            return coordinator(txn).flatMap(its -> passed(group, its, method, request));
+        return keyspaceOf(group).flatMap(keyspace -> handler(keyspace, group, method, request));
+    }
+
+    private <Q, A> Optional<ServerCallHandler<Q, A>> handler(
+            PartitionedKeyspace keyspace, GroupId group, MethodDescriptor<Q, A> method, Q request) {
+        if (request instanceof DeleteKeyspaceRequest)
+            return passed(group, GroupId.FIRST, method, request);
+        if (LoadingGrpc.SERVICE_NAME.equals(method.getServiceName()))
+            throw KeyspaceErrors.needsOneGroup(
+                    "a copy with its revisions",
+                    "use kvctl export and import, or kvctl snapshot save");
+        RequestContext context = contextOf(request);
+        if (context.getAtRevision() != 0) requireKnowledge(context, "a read at a revision");
+        BitSet partitions = keyspace.partitioner().ofRequest(request);
+        List<GroupId> groups = keyspace.groups(partitions);
+        boolean isResumed = request instanceof WatchRequest && !context.getRevisions().isEmpty();
+        if (groups.size() == 1 && !isResumed)
+            return passed(group, groups.getFirst(), method, request);
+        Optional<Consumer<SplitCall<A>>> merge = merge(keyspace, groups, request);
+        if (merge.isEmpty() && !groups.isEmpty())
+            throw spansPartitions(request, keyspace, partitions);
+        if (merge.isEmpty() || context.getInPartition()) return Optional.empty();
+        if (request instanceof WatchRequest)
+            requireKnowledge(context, "a watch that goes on from a revision");
+        if (context.getLevel() == ConsistencyLevel.SESSION || !context.getSessionToken().isEmpty())
+            requireKnowledge(context, "this client's session");
+        return Optional.of(serving(method, merge.get()));
+    }
+
+    /** A released client would take one partition's revision for that of all. */
+    private static void requireKnowledge(RequestContext context, String what) {
+        if (!context.getKnowsPartitions())
+            throw KeyspaceErrors.needsOneGroup(
+                    what, "use a client of release 0.4.0 or later, or set knows_partitions");
+    }
+
+    /** What serves a request in several partitions; empty if its kind cannot be merged. */
+    private <A> Optional<Consumer<SplitCall<A>>> merge(
+            PartitionedKeyspace keyspace, List<GroupId> groups, Object request) {
+        return switch (request) {
+            case RangeRequest range ->
+                    Optional.of(call -> MergedRanges.begin(typed(call), keyspace, range, memory));
+            case WatchRequest watch ->
+                    Optional.of(
+                            call -> new MergedWatch(typed(call), keyspace, watch).begin(groups));
+            case DeleteRequest delete ->
+                    Optional.of(call -> MergedCalls.delete(typed(call), keyspace, delete));
+            case DescribeKeyspaceRequest describe ->
+                    Optional.of(call -> MergedCalls.describe(typed(call), keyspace, describe));
+            case AlterKeyspaceRequest alter ->
+                    Optional.of(call -> MergedCalls.alter(typed(call), keyspace, alter));
+            default -> Optional.empty();
+        };
+    }
+
+    @SuppressWarnings("unchecked") // The type of a request determines that of its responses.
+    private static <A> SplitCall<A> typed(SplitCall<?> call) {
+        return (SplitCall<A>) call;
+    }
+
+    private static StatusRuntimeException spansPartitions(
+            Object request, PartitionedKeyspace keyspace, BitSet partitions) {
+        Partitioner partitioner = keyspace.partitioner();
+        return switch (request) {
+            case TxnRequest _ -> ApiError.UNSUPPORTED.notDone(partitioner.whyNoTxn(partitions));
+            case LockRequest _, CampaignRequest _, LeaderRequest _ ->
+                    ApiError.INVALID.notDone(
+                            partitioner.depth() == 0
+                                    ? "the keyspace has no partition depth, and so"
+                                            + " no locks or elections: take them in another"
+                                            + " keyspace"
+                                    : "the name must hold a whole partition key, which has "
+                                            + partitioner.depth()
+                                            + " parts between slashes");
+            default -> KeyspaceErrors.fenceInOtherPartition();
+        };
+    }
+
+    /** The lowest group of a transaction; empty if it has no part in a partitioned keyspace. */
+    private Optional<GroupId> coordinator(MultiTxnRequest txn) {
+        if (txn.getPartsCount() > Limits.TXN_TOTAL_MAX) return Optional.empty();
+        var groups = new TreeSet<GroupId>();
+        boolean isPartitioned = false;
+        for (MultiTxnPart part : txn.getPartsList()) {
+            Optional<KeyspaceLocation> location = directory.get().named(part.getKeyspace());
+            Optional<PartitionedKeyspace> keyspace = location.flatMap(this::keyspaceAt);
+            isPartitioned |= keyspace.isPresent();
+            if (keyspace.isPresent())
+                groups.addAll(
+                        keyspace.get()
+                                .groups(keyspace.get().partitioner().ofRequest(part.getTxn())));
+            else
+                groups.add(
+                        location.filter(its -> its.ring().isEmpty())
+                                .map(KeyspaceLocation::group)
+                                .orElse(GroupId.FIRST));
+        }
+        return isPartitioned ? groups.stream().findFirst() : Optional.empty();
+    }
+
+    /** The handler that passes a whole call to another group; empty if it is there already. */
+    private <Q, A> Optional<ServerCallHandler<Q, A>> passed(
+            GroupId named, GroupId wanted, MethodDescriptor<Q, A> method, Q request) {
+        if (named.equals(wanted)) return Optional.empty();
+        requireUnnumbered(contextOf(request));
+        return Optional.of(
+                serving(
+                        method,
+                        split -> split.relay(wanted, method, request, UnaryOperator.identity())));
+    }
+
+    /** A client is registered with one group, so no other can tell that a write is repeated. */
+    static void requireUnnumbered(RequestContext context) {
+        if (context.getClientId() != 0)
+            throw ApiError.UNSUPPORTED.notDone(
+                    "the keyspace is partitioned, and an exactly-once write must"
+                            + " name the group of its partition: use a client of release 0.4.0"
+                            + " or later");
+    }
+
+    private static RequestContext contextOf(Object request) {
+        Message message = (Message) request;
+        var field = message.getDescriptorForType().findFieldByName("context");
+        return field == null
+                ? RequestContext.getDefaultInstance()
+                : (RequestContext) message.getField(field);
+    }
+
+    private <Q, A> ServerCallHandler<Q, A> serving(
+            MethodDescriptor<Q, A> method, Consumer<SplitCall<A>> serve) {
+        Consumer<StreamObserver<A>> begin =
+                responses -> {
+                    var split = new SplitCall<>(inner, (ServerCallStreamObserver<A>) responses);
+                    try {
+                        serve.accept(split);
+                    } catch (StatusRuntimeException refusal) {
+                        split.fail(refusal);
+                    }
+                };
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                ? ServerCalls.asyncUnaryCall((_, responses) -> begin.accept(responses))
+                : ServerCalls.asyncServerStreamingCall((_, responses) -> begin.accept(responses));
+    }
+}

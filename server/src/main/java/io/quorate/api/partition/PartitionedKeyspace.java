@@ -1,0 +1,107 @@
+package io.quorate.api.partition;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.call.ApiError;
+import io.quorate.call.SessionTokenState;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Partition;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.wire.Partitioner;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The groups of a partitioned keyspace, and the headers of responses that come from several.
+ *
+ * @param first the group of partition 0
+ */
+record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterId, NodeId node) {
+
+    GroupId group(int partition) {
+        return new GroupId(first.value() + partition);
+    }
+
+    List<GroupId> groups(BitSet partitions) {
+        return partitions.stream().mapToObj(this::group).toList();
+    }
+
+    List<GroupId> groups() {
+        return IntStream.range(0, partitioner.count()).mapToObj(this::group).toList();
+    }
+
+    Partition partitionOf(GroupId group) {
+        return new Partition(
+                group.value() - first.value(), partitioner.count(), partitioner.depth(), false);
+    }
+
+    /** The context for one partition's part of a call. */
+    static RequestContext.Builder inPartition(RequestContext whole) {
+        return whole.toBuilder().setInPartition(true).clearRevisions();
+    }
+
+    /** A header without a revision, because no single one stands for all partitions. */
+    ResponseHeader.Builder header(long epoch) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setNode(node.name())
+                .setGroup(first.value())
+                .setEpoch(epoch);
+    }
+
+    /** The header of a read, from the headers of its parts. */
+    ResponseHeader headerOfRead(RequestContext asked, List<ResponseHeader> parts) {
+        long epoch = parts.stream().mapToLong(ResponseHeader::getEpoch).max().orElse(0);
+        SortedMap<GroupId, Long> revisions = revisions(parts);
+        ResponseHeader.Builder header =
+                header(epoch)
+                        .setLevel(
+                                asked.getLevelValue() == 0
+                                        ? ConsistencyLevel.LINEARIZABLE
+                                        : asked.getLevel())
+                        .setStalenessMs(
+                                parts.stream()
+                                        .mapToLong(ResponseHeader::getStalenessMs)
+                                        .max()
+                                        .orElse(0))
+                        .setRevisions(token(epoch, revisions));
+        if (asked.getLevel() == ConsistencyLevel.SESSION)
+            header.addAllGuarantees(asked.getGuaranteesList())
+                    .setSessionToken(read(asked.getSessionToken()).afterReads(epoch, revisions));
+        return header.build();
+    }
+
+    static SortedMap<GroupId, Long> revisions(List<ResponseHeader> parts) {
+        var revisions = new TreeMap<GroupId, Long>();
+        parts.forEach(its -> revisions.put(new GroupId(its.getGroup()), its.getRevision()));
+        return revisions;
+    }
+
+    /** The token that names a revision for each of these partitions. */
+    ByteString token(long epoch, SortedMap<GroupId, Long> revisions) {
+        return read(ByteString.EMPTY).afterReads(epoch, revisions);
+    }
+
+    /** The revisions that a token names for these groups. Throws a gRPC error if it lacks one. */
+    SortedMap<GroupId, Long> revisionsIn(ByteString token, List<GroupId> groups) {
+        SortedMap<GroupId, Long> revisions = read(token).reads();
+        if (!revisions.keySet().containsAll(groups))
+            throw ApiError.INVALID.notDone(
+                    "the token is not from a range or a watch of these keys. It may"
+                            + " belong to another keyspace, or to an earlier one with this"
+                            + " name: read the keys again");
+        revisions.keySet().retainAll(groups);
+        return revisions;
+    }
+
+    private SessionTokenState read(ByteString token) {
+        return SessionTokenState.read(token, clusterId, first);
+    }
+}

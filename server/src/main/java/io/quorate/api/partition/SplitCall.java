@@ -1,0 +1,246 @@
+package io.quorate.api.partition;
+
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.api.InnerCalls;
+import io.quorate.api.LocalCall;
+import io.quorate.call.ApiError;
+import io.quorate.core.engine.GroupId;
+import io.quorate.transport.Responses;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * One client's call, and its parts in the partitions. The first failure of a part ends them all, so
+ * the client never takes the answer of some for that of all. Runs on the event loop.
+ */
+final class SplitCall<A> {
+
+    private final InnerCalls inner;
+    private final ServerCallStreamObserver<A> client;
+    private final Context context = Context.current();
+    private final Set<Part<?>> open = new LinkedHashSet<>();
+    private Runnable onReady = () -> {};
+    private Runnable onEnd = () -> {};
+    private boolean hasEnded;
+
+    SplitCall(InnerCalls inner, ServerCallStreamObserver<A> client) {
+        this.inner = inner;
+        this.client = client;
+        client.setOnCancelHandler(this::end);
+        client.setOnReadyHandler(this::ready);
+    }
+
+    /** Sets what runs when the client can take responses again. */
+    void onReady(Runnable action) {
+        onReady = action;
+    }
+
+    /** Sets what frees the call's memory, however it ends. */
+    void onEnd(Runnable action) {
+        onEnd = action;
+    }
+
+    boolean isReady() {
+        return client.isReady();
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    private void ready() {
+        for (Part<?> part : List.copyOf(open)) part.call.ifPresent(LocalCall::ready);
+        if (!hasEnded) onReady.run();
+    }
+
+    /** Runs a task after a delay, unless the call has ended by then. */
+    Future<?> schedule(long millis, Runnable task) {
+        Runnable ifOpen =
+                () -> {
+                    if (!hasEnded) task.run();
+                };
+        return inner.loop().schedule(ifOpen, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Passes a part's responses to the client, as fast as it reads them. Its end ends the call. */
+    <Q> void relay(
+            GroupId group, MethodDescriptor<Q, A> method, Q request, UnaryOperator<A> change) {
+        start(
+                group,
+                method,
+                request,
+                new Part<>(
+                        response -> send(change.apply(response)),
+                        client::isReady,
+                        this::complete,
+                        this::fail));
+    }
+
+    /** Reads all responses of a part, and then runs {@code then}. */
+    <Q, R> void read(
+            GroupId group,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Consumer<R> each,
+            Runnable then) {
+        start(group, method, request, new Part<>(each, () -> true, then, this::fail));
+    }
+
+    /** Asks all groups at once for one response each, which {@code then} gets in their order. */
+    <Q, R> void askAll(
+            List<GroupId> groups,
+            MethodDescriptor<Q, R> method,
+            Function<GroupId, Q> request,
+            Consumer<List<R>> then) {
+        var responses = new TreeMap<GroupId, R>();
+        var missing = new HashSet<>(groups);
+        if (groups.isEmpty()) then.accept(List.of());
+        for (GroupId group : groups)
+            read(
+                    group,
+                    method,
+                    request.apply(group),
+                    response -> responses.put(group, response),
+                    () -> {
+                        missing.remove(group);
+                        if (missing.isEmpty()) then.accept(List.copyOf(responses.values()));
+                    });
+    }
+
+    /**
+     * Makes a change in one group after the other.
+     *
+     * @param request gets the group, and the responses so far
+     * @param isChange whether a response says that its partition has changed
+     */
+    <Q> void changeAll(
+            List<GroupId> groups,
+            Predicate<A> isChange,
+            MethodDescriptor<Q, A> method,
+            BiFunction<GroupId, List<A>, Q> request,
+            Function<List<A>, A> merge) {
+        List<A> done = new ArrayList<>();
+        Consumer<StatusRuntimeException> failed =
+                why ->
+                        fail(
+                                done.stream().anyMatch(isChange)
+                                        ? partlyDone(done.size(), groups.size(), why)
+                                        : why);
+        new Runnable() {
+            @Override
+            public void run() {
+                if (done.size() == groups.size()) {
+                    finish(merge.apply(done));
+                    return;
+                }
+                GroupId next = groups.get(done.size());
+                start(
+                        next,
+                        method,
+                        request.apply(next, done),
+                        new Part<>(done::add, () -> true, this, failed));
+            }
+        }.run();
+    }
+
+    private static StatusRuntimeException partlyDone(
+            int done, int all, StatusRuntimeException why) {
+        return ApiError.OUTCOME_UNKNOWN.exception(
+                ("a change across partitions is not atomic, and is done in only %d of"
+                                + " %d: repeat it. The next partition says: %s")
+                        .formatted(done, all, why.getStatus().getDescription()));
+    }
+
+    private <Q, R> void start(
+            GroupId group, MethodDescriptor<Q, R> method, Q request, Part<R> part) {
+        if (hasEnded) return;
+        open.add(part);
+        LocalCall<Q, R> call = inner.start(context, group, method, request, part);
+        part.call = Optional.of(call);
+        if (hasEnded) call.cancel();
+    }
+
+    void send(A response) {
+        if (!hasEnded) client.onNext(response);
+    }
+
+    /** Sends the last response. */
+    void finish(A response) {
+        send(response);
+        complete();
+    }
+
+    private void complete() {
+        if (end()) client.onCompleted();
+    }
+
+    void fail(StatusRuntimeException why) {
+        if (end()) Responses.fail(client, why);
+    }
+
+    private boolean end() {
+        if (hasEnded) return false;
+        hasEnded = true;
+        List.copyOf(open).forEach(part -> part.call.ifPresent(LocalCall::cancel));
+        open.clear();
+        onEnd.run();
+        return true;
+    }
+
+    private final class Part<R> implements LocalCall.Caller<R> {
+
+        private final Consumer<R> each;
+        private final BooleanSupplier isReady;
+        private final Runnable done;
+        private final Consumer<StatusRuntimeException> failed;
+        private Optional<LocalCall<?, R>> call = Optional.empty();
+
+        Part(
+                Consumer<R> each,
+                BooleanSupplier isReady,
+                Runnable done,
+                Consumer<StatusRuntimeException> failed) {
+            this.each = each;
+            this.isReady = isReady;
+            this.done = done;
+            this.failed = failed;
+        }
+
+        @Override
+        public void received(R response) {
+            if (!hasEnded) each.accept(response);
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            if (!open.remove(this)) return;
+            try {
+                failure.ifPresentOrElse(failed, done);
+            } catch (StatusRuntimeException refusal) {
+                fail(refusal);
+            }
+        }
+
+        @Override
+        public boolean isReady() {
+            return isReady.getAsBoolean();
+        }
+    }
+}
