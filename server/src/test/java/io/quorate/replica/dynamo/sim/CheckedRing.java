@@ -290,7 +290,7 @@ public final class CheckedRing extends RingView<RingMember> {
     /** No order of removals loses a write that all replicas had, if the disks keep it. */
     private void requireComplete(RingMember replica) {
         // While an alteration lowers N, a leaver may still be the only one with a write.
-        int all = hasAllFeatures ? copiesMax() : ring.settings().copies();
+        int all = copiesMax();
         for (ModelWrite write : oracle.writes) {
             assertTrue(
                     write.copies < all || oracle.hasSynced(replica, write),
