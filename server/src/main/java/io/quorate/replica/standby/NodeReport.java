@@ -25,13 +25,15 @@ import java.util.TreeMap;
  * @param groups the end of the node's log for each consensus group that it holds
  * @param revisions each group's revision at the end of that log; empty below cluster version 9
  * @param placed the replica sets in the node's directory
+ * @param removed the replicas that the node's log of each placed group has removed
  */
 public record NodeReport(
         Sites sites,
         Members members,
         SortedMap<GroupId, Cut> groups,
         SortedMap<GroupId, Long> revisions,
-        SortedMap<GroupId, ReplicaSet> placed) {
+        SortedMap<GroupId, ReplicaSet> placed,
+        SortedMap<GroupId, List<NodeId>> removed) {
 
     /**
      * How much of one group's log this node would keep if its standby site became the primary.

@@ -129,6 +129,7 @@ final class PromotionAcceptor {
         SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
         SortedMap<GroupId, Long> revisions = new TreeMap<>();
         SortedMap<GroupId, ReplicaSet> placed = first.directory().replicaSets();
+        SortedMap<GroupId, List<NodeId>> removed = new TreeMap<>();
         for (GroupId group : StandbyContext.groupsOf(first.directory())) {
             if (placed.containsKey(group) && placed.get(group).replicaOn(context.self).isEmpty())
                 continue;
@@ -138,9 +139,11 @@ final class PromotionAcceptor {
                     NodeReport.Cut.of(its, monitor.lagMillis(nowNanos, context.self, group)));
             if (first.clusterVersion() >= ClusterVersion.WITH_REPORTED_REVISIONS)
                 revisions.put(group, its.revision());
+            if (placed.containsKey(group))
+                its.members().ifPresent(applied -> removed.put(group, applied.removed()));
         }
         Members members = first.members().orElse(context.members());
-        return new NodeReport(first.directory().sites(), members, cuts, revisions, placed);
+        return new NodeReport(first.directory().sites(), members, cuts, revisions, placed, removed);
     }
 
     /** Learns a chosen promotion plan, unless this node joined the cluster after that promotion. */

@@ -7,6 +7,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.state.txn.TxnTable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -113,7 +114,21 @@ record Reports(
                         Members.MAJORITY,
                         left.switchovers(),
                         epoch);
-        return Optional.of(source(group, open, Optional.of(members)));
+        return Optional.of(source(group, ableToLead(group, open), Optional.of(members)));
+    }
+
+    /**
+     * The replicas that the others would follow. The directory may still list one that the group's
+     * log has removed, and a replica that has applied the removal refuses its messages.
+     */
+    private List<NodeId> ableToLead(GroupId group, List<NodeId> open) {
+        var able = new ArrayList<>(open);
+        for (NodeId judge : open) {
+            List<NodeId> removed =
+                    byNode.get(judge.node()).removed().getOrDefault(group, List.of());
+            able.removeIf(replica -> !replica.equals(judge) && removed.contains(replica));
+        }
+        return able.isEmpty() ? open : able;
     }
 
     private PromotionPlan.Source source(

@@ -118,6 +118,8 @@ public final class StandbyCodec {
         write(to.list(it.answering(), to::node), it.isBusy());
         if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
         if (!it.report().placed().isEmpty()) write(to, it.report().placed(), set -> set.write(to));
+        if (!it.report().removed().isEmpty())
+            write(to, it.report().removed(), ids -> to.list(ids, to::node));
     }
 
     /** Decodes a reply. Below cluster version 9, a reply ends before the revisions. */
@@ -134,7 +136,11 @@ public final class StandbyCodec {
                 from.isAtEnd() ? new TreeMap<>() : byGroup(from, from::varint);
         SortedMap<GroupId, ReplicaSet> placed =
                 from.isAtEnd() ? new TreeMap<>() : byGroup(from, () -> ReplicaSet.read(from));
-        var report = new NodeReport(sites, members, cuts, revisions, placed);
+        SortedMap<GroupId, List<NodeId>> removed =
+                from.isAtEnd()
+                        ? new TreeMap<>()
+                        : byGroup(from, () -> from.list(ELEMENTS_MAX, from::node));
+        var report = new NodeReport(sites, members, cuts, revisions, placed, removed);
         return new StandbyMessage.Reply(epoch, state, report, isFinal, answering, isBusy);
     }
 

@@ -121,6 +121,7 @@ public sealed interface StandbyMessage extends PeerMessage {
         public int bytes() {
             return 512
                     + 64 * report.placed().size()
+                    + 16 * report.removed().values().stream().mapToInt(List::size).sum()
                     + report.groups().values().stream().mapToInt(NodeReport.Cut::bytes).sum();
         }
     }

@@ -47,7 +47,12 @@ final class PromotionReportsTest {
         byNode.put(
                 node,
                 new NodeReport(
-                        SITES, members, cuts, new TreeMap<>(), new TreeMap<>(Map.of(GROUP, set))));
+                        SITES,
+                        members,
+                        cuts,
+                        new TreeMap<>(),
+                        new TreeMap<>(Map.of(GROUP, set)),
+                        new TreeMap<>()));
     }
 
     private static NodeReport.Cut cut(long index) {
@@ -67,6 +72,17 @@ final class PromotionReportsTest {
         assertEquals(W1, plan.sources().get(GROUP).replica());
         assertEquals(List.of(W1, W2.replica(7)), List.copyOf(plan.membersOf(GROUP).voters()));
         assertEquals(Set.of(GROUP), promotion().withoutMajority(plan));
+    }
+
+    @Test
+    void aReplicaIsNoSourceOnceAnotherHasAppliedItsRemoval() {
+        report(W1, 9, 8, W1, W2);
+        report(W2, 9, 7, W1, W2);
+        byNode.get(W1).removed().put(GROUP, List.of(W1));
+        assertEquals(W1, promotion().plan(1).sources().get(GROUP).replica());
+
+        byNode.get(W2).removed().put(GROUP, List.of(W1));
+        assertEquals(W2, promotion().plan(1).sources().get(GROUP).replica());
     }
 
     @Test
@@ -94,7 +110,15 @@ final class PromotionReportsTest {
         report(W1, 9, 5, W1);
         NodeReport its = byNode.get(W1);
         Members members = Members.withoutAddresses(List.of(W1), List.of(joined));
-        byNode.put(W1, new NodeReport(SITES, members, its.groups(), its.revisions(), its.placed()));
+        byNode.put(
+                W1,
+                new NodeReport(
+                        SITES,
+                        members,
+                        its.groups(),
+                        its.revisions(),
+                        its.placed(),
+                        its.removed()));
 
         assertEquals(
                 Set.of(W1, joined),

@@ -67,7 +67,12 @@ class StandbyCodecTest {
                         1,
                         STATE,
                         new NodeReport(
-                                sites, MEMBERS, ofGroupOne(cut), ofGroupOne(41L), new TreeMap<>()),
+                                sites,
+                                MEMBERS,
+                                ofGroupOne(cut),
+                                ofGroupOne(41L),
+                                new TreeMap<>(),
+                                new TreeMap<>()),
                         true,
                         List.of(WEST),
                         false));
@@ -98,7 +103,8 @@ class StandbyCodecTest {
                         MEMBERS,
                         new TreeMap<>(),
                         ofGroupOne(41L),
-                        ofGroupOne(ReplicaSet.of(3, MEMBERS)));
+                        ofGroupOne(ReplicaSet.of(3, MEMBERS)),
+                        ofGroupOne(List.of(WEST.replica(2))));
         var reply = new StandbyMessage.Reply(1, STATE, report, true, List.of(), false);
 
         assertEquals(Optional.of(reply), StandbyCodec.message(StandbyCodec.encode(reply)));
@@ -115,7 +121,12 @@ class StandbyCodecTest {
         NodeReport it = reply.report();
         var report =
                 new NodeReport(
-                        it.sites(), it.members(), it.groups(), new TreeMap<>(), new TreeMap<>());
+                        it.sites(),
+                        it.members(),
+                        it.groups(),
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>());
         return new StandbyMessage.Reply(
                 reply.epoch(),
                 reply.state(),
