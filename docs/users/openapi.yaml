@@ -76,6 +76,7 @@ paths:
         - $ref: '#/components/parameters/level'
         - $ref: '#/components/parameters/max_staleness_ms'
         - $ref: '#/components/parameters/revision'
+        - {name: token, in: query, schema: {type: string}, description: "Across partitions, in place of a revision: the first page's token."}
         - $ref: '#/components/parameters/r'
         - $ref: '#/components/parameters/QuorateSession'
       responses:

@@ -167,6 +167,7 @@ public record Partitioner(int count, int depth) {
                 partitions.cardinality() == count ? "all partitions" : "partitions " + partitions;
         return "the transaction has keys in "
                 + which
-                + ": use transact or MultiTxn, or keys with one partition key";
+                + ": use transact, MultiTxn or kvctl txn's 'in KEYSPACE:', or keys with one"
+                + " partition key";
     }
 }

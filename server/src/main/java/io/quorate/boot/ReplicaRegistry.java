@@ -8,6 +8,7 @@ import io.quorate.adapter.metrics.RingSample;
 import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.access.User;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
@@ -164,6 +165,24 @@ final class ReplicaRegistry {
                 : -1;
     }
 
+    /** The greatest part of a quota that is used in a group; 0 if this node knows of none. */
+    private double fullness(GroupId id) {
+        if (!(replicas.get(id) instanceof HostedGroup group)) return 0;
+        KeyspaceTable table = group.served().state().keyspaces();
+        double most = 0;
+        for (Keyspace its : table.all()) {
+            KeyspaceLimits limits = its.limits();
+            most = Math.max(most, part(its.usage().keys(), limits.keysMax()));
+            most = Math.max(most, part(its.usage().bytes(), limits.bytesMax()));
+            most = Math.max(most, part(table.history().bytes(), limits.historyBytesMax()));
+        }
+        return most;
+    }
+
+    private static double part(long used, long quota) {
+        return quota == 0 ? 0 : (double) used / quota;
+    }
+
     private List<KeyspaceSample> keyspaces(KeyspaceMetrics calls) {
         KeyValueMachine first = first().served().state();
         calls.retain(name -> first.keyspaces().named(name).isPresent());
@@ -172,8 +191,11 @@ final class ReplicaRegistry {
                         .map(User::home)
                         .collect(Collectors.toSet());
         Map<Integer, GroupId> groups = new HashMap<>();
-        // The largest partition stands for its keyspace, because it reaches its limits first.
-        var larger = BinaryOperator.maxBy(Comparator.comparingLong(this::liveBytes));
+        // The partition that is nearest to a limit stands for its keyspace, or else the largest.
+        var larger =
+                BinaryOperator.maxBy(
+                        Comparator.comparingDouble(this::fullness)
+                                .thenComparingLong(this::liveBytes));
         first.directory()
                 .locations()
                 .forEach(its -> groups.merge(its.keyspace().id(), its.group(), larger));

@@ -81,11 +81,17 @@ public final class WireKeys {
             all.setKeys(all.getKeys() + its.getKeys())
                     .setBytes(all.getBytes() + its.getBytes())
                     .setHistoryBytes(all.getHistoryBytes() + its.getHistoryBytes());
-            limits.setKeysMax(limits.getKeysMax() + its.getLimits().getKeysMax())
-                    .setBytesMax(limits.getBytesMax() + its.getLimits().getBytesMax())
+            var own = its.getLimits();
+            limits.setKeysMax(sumOfLimits(limits.getKeysMax(), own.getKeysMax()))
+                    .setBytesMax(sumOfLimits(limits.getBytesMax(), own.getBytesMax()))
                     .setHistoryBytesMax(
-                            limits.getHistoryBytesMax() + its.getLimits().getHistoryBytesMax());
+                            sumOfLimits(limits.getHistoryBytesMax(), own.getHistoryBytesMax()));
         }
         return all;
+    }
+
+    /** A limit of 0 is none. */
+    private static long sumOfLimits(long one, long other) {
+        return one == 0 || other == 0 ? 0 : one + other;
     }
 }

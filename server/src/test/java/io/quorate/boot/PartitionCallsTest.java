@@ -19,6 +19,7 @@ import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Partitioning;
 import io.quorate.client.Partitions;
 import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
@@ -99,8 +100,8 @@ final class PartitionCallsTest {
         return client.keyspace(name);
     }
 
-    private static Partitions partitions() {
-        return client.keyspaces().state("users").partitions().orElseThrow();
+    private static Partitioning partitions() {
+        return client.keyspaces().partitioning("users").orElseThrow();
     }
 
     /** Puts twelve keys below a prefix, which lie in all partitions of {@link #users}. */
@@ -173,6 +174,16 @@ final class PartitionCallsTest {
     }
 
     @Test
+    void theFirstMarkOfAWatchStandsForAllPartitions() {
+        WatchQuery quiet = WatchQuery.prefix(utf8("mark/"));
+        try (Watch watch = users.watch(quiet)) {
+            assertEquals(List.of(), watch.poll(DEADLINE).orElseThrow().changes());
+            users.put(utf8("mark/1"), Bytes.EMPTY);
+            assertEquals(1, watch.poll(DEADLINE).orElseThrow().changes().size());
+        }
+    }
+
+    @Test
     void aTokenOfAnotherKeyspaceAndARevisionAreRefused() {
         WatchQuery all = WatchQuery.prefix(Bytes.EMPTY);
         try (Watch foreign = create("other", 2, 0).resumeWatch(all, tokenOf(utf8("a")));
@@ -212,7 +223,8 @@ final class PartitionCallsTest {
         fill(users, "shown/");
         Session reader = users.session();
         reader.range(RangeQuery.prefix(utf8("shown/")));
-        for (Partitions.Partition partition : partitions().all())
+        for (Partitions.Partition partition :
+                client.keyspaces().state("users").partitions().orElseThrow().all())
             assertEquals(
                     partition.revision(),
                     reader.token().floors().groups().get(partition.group()).read());
@@ -251,7 +263,7 @@ final class PartitionCallsTest {
     void leasesAndLocksBelongToAPartitionKey() throws Exception {
         List<Bytes> keys = fill(users, "lease/");
         Bytes own = keys.getLast();
-        Partitions partitions = partitions();
+        Partitioning partitions = partitions();
         Bytes far =
                 keys.stream()
                         .filter(key -> partitions.of(key) != partitions.of(own))

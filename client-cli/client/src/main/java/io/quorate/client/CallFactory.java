@@ -29,6 +29,7 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UpdateRequest;
+import io.quorate.wire.Partitioner;
 
 import java.util.BitSet;
 import java.util.Optional;
@@ -332,17 +333,35 @@ record CallFactory(
 
     private LoopTask reach(
             RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> caller) {
-        Function<GroupLeg, LoopTask> maker = leg -> new Reached(leg.group().number, caller);
+        Function<GroupLeg, LoopTask> maker = leg -> new Reached<>(leg.group().number, caller);
         CallKeys keys = with.isPresent() ? CallKeys.ANY : ownPartition();
         return lookedUp(mode, keys, with, maker, why -> caller.failed(KvException.of(why)));
     }
 
-    /** A call that sends nothing, and only reports the group that it was routed to. */
-    private record Reached(int group, Completion<Integer> caller) implements LoopTask {
+    /** Prepares a call that finds how the keyspace is partitioned, from its route alone. */
+    PreparedCall<Optional<Partitioning>> partitioning() {
+        return new PreparedCall<>(
+                core,
+                end ->
+                        lookedUp(
+                                RoutingMode.KNOWN,
+                                CallKeys.ANY,
+                                Optional.empty(),
+                                leg -> new Reached<>(leg.spread().map(CallFactory::layout), end),
+                                why -> end.failed(KvException.of(why))));
+    }
+
+    private static Partitioning layout(GroupLeg.Spread spread) {
+        Partitioner partitioner = spread.partitioner();
+        return new Partitioning(spread.firstGroup(), partitioner.count(), partitioner.depth());
+    }
+
+    /** A call that sends nothing, and only reports what its routing has found. */
+    private record Reached<T>(T found, Completion<T> caller) implements LoopTask {
 
         @Override
         public void run() {
-            caller.succeeded(group);
+            caller.succeeded(found);
         }
 
         @Override

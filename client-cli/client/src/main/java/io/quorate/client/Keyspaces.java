@@ -28,6 +28,7 @@ import io.quorate.v1.Replication;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -305,7 +306,8 @@ public final class Keyspaces {
     private <T extends CallResult> PreparedCall<T> described(
             RoutingMode mode, String name, Function<KeyspaceResponse, T> reader) {
         var request = DescribeKeyspaceRequest.newBuilder().setName(name);
-        if (mode == RoutingMode.GUESSED && client.options().partitionKey().isPresent())
+        if (client.options().context().getInPartition()
+                || (mode == RoutingMode.GUESSED && client.options().partitionKey().isPresent()))
             request.getContextBuilder().setInPartition(true);
         var method = KeyspacesGrpc.getDescribeMethod();
         CallFactory calls = client.keyspace(name).calls;
@@ -318,6 +320,16 @@ public final class Keyspaces {
      */
     public KeyspaceState state(String name) {
         return described(RoutingMode.BY_DIRECTORY, name, Keyspaces::state).await();
+    }
+
+    /**
+     * How a keyspace is partitioned; empty if it is not. This asks no partition, and the client
+     * remembers the answer until a call finds the keyspace deleted.
+     */
+    public Optional<Partitioning> partitioning(String name) {
+        Duration timeout = Duration.ofNanos(client.options().timeoutNanos());
+        var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(name);
+        return client.with(options).calls.partitioning().await();
     }
 
     private static KeyspaceState state(KeyspaceResponse response) {

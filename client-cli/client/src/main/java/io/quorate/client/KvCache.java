@@ -71,13 +71,15 @@ public final class KvCache implements AutoCloseable {
         if (prefix.size() > Limits.KEY_BYTES_MAX)
             throw KvException.invalid("a prefix has at most " + Limits.KEY_BYTES_MAX + " bytes");
         KvClient latest = client.linearizable().partitionOf(prefix);
-        KeyspaceState state =
-                latest.keyspaces().state(MultiTxn.nameOf(client.options().keyspace()));
-        if (state.partitions().filter(its -> !its.areTogether(Keys.prefix(prefix))).isPresent())
+        Keyspace keyspace = latest.keyspaces().describeOwn().await().keyspace();
+        if (latest.keyspaces()
+                .partitioning(keyspace.name())
+                .filter(its -> !its.areTogether(Keys.prefix(prefix)))
+                .isPresent())
             throw KvException.notDone(
                     Reason.UNSUPPORTED,
                     "a cache cannot span partitions: give it a prefix with a whole partition key");
-        if (state.keyspace().ring().isPresent())
+        if (keyspace.ring().isPresent())
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "a quorum keyspace has no watches, and so no cache");
         var keys = new CachedKeys(staleness);

@@ -435,6 +435,14 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
+     * Like {@link #inGroup}, but ranges and descriptions of a partitioned keyspace cover <b>only
+     * the partition</b> in that group. They work while other partitions are down.
+     */
+    public KvClient onlyPartitionIn(int group) {
+        return with(options.withPartition(group));
+    }
+
+    /**
      * A view of this client that is bound to one member. It affects calls that take an address,
      * such as {@link #statusAsync} and the calls of {@link #snapshotsOf}. Only the bound member
      * answers those calls. If that member is not at the call's address, the client reaches it

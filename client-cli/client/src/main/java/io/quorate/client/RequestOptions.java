@@ -27,7 +27,8 @@ public final class RequestOptions {
                     OptionalInt.empty(),
                     Optional.empty(),
                     MemberLinks.ANY,
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
 
     private final Duration timeout;
     private final Optional<Consistency> consistency;
@@ -37,6 +38,7 @@ public final class RequestOptions {
     private final Optional<io.quorate.v1.QuorumOptions> quorum;
     private final String member;
     private final Optional<Bytes> partitionKey;
+    private final boolean isInPartition;
     private final RequestContext context;
 
     /** The last result of {@link #inRing}, which calls with the same time left share. */
@@ -50,7 +52,8 @@ public final class RequestOptions {
             OptionalInt group,
             Optional<io.quorate.v1.QuorumOptions> quorum,
             String member,
-            Optional<Bytes> partitionKey) {
+            Optional<Bytes> partitionKey,
+            boolean isInPartition) {
         if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
                     "a timeout is from 1 ms to 24 h, not " + timeout.toNanos() + " ns");
@@ -63,7 +66,8 @@ public final class RequestOptions {
         this.quorum = quorum;
         this.member = member;
         this.partitionKey = partitionKey;
-        var asked = RequestContext.newBuilder().setKeyspace(keyspace);
+        this.isInPartition = isInPartition;
+        var asked = RequestContext.newBuilder().setKeyspace(keyspace).setInPartition(isInPartition);
         ask(asked, consistency(), timeout);
         quorum.ifPresent(asked::setQuorum);
         fence.ifPresent(behind -> asked.setFence(behind.message()));
@@ -102,7 +106,15 @@ public final class RequestOptions {
     /** A copy with a timeout for the whole call, retries included. */
     public RequestOptions withTimeout(Duration timeout) {
         return new RequestOptions(
-                timeout, consistency, keyspace, fence, group, quorum, member, partitionKey);
+                timeout,
+                consistency,
+                keyspace,
+                fence,
+                group,
+                quorum,
+                member,
+                partitionKey,
+                isInPartition);
     }
 
     /** A copy with another timeout, clamped to the allowed range. */
@@ -114,13 +126,29 @@ public final class RequestOptions {
     /** A copy with a consistency level for reads; writes are always linearizable. */
     public RequestOptions withConsistency(Consistency level) {
         return new RequestOptions(
-                timeout, Optional.of(level), keyspace, fence, group, quorum, member, partitionKey);
+                timeout,
+                Optional.of(level),
+                keyspace,
+                fence,
+                group,
+                quorum,
+                member,
+                partitionKey,
+                isInPartition);
     }
 
     /** A copy for another keyspace; an empty name means the default one. */
     public RequestOptions withKeyspace(String name) {
         return new RequestOptions(
-                timeout, consistency, name, fence, group, quorum, member, partitionKey);
+                timeout,
+                consistency,
+                name,
+                fence,
+                group,
+                quorum,
+                member,
+                partitionKey,
+                isInPartition);
     }
 
     /**
@@ -136,7 +164,8 @@ public final class RequestOptions {
                 group,
                 quorum,
                 member,
-                partitionKey);
+                partitionKey,
+                isInPartition);
     }
 
     /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes that set R or W. */
@@ -162,7 +191,15 @@ public final class RequestOptions {
         // Even empty quorum options would make other kinds of keyspaces reject a write.
         var left = Optional.of(rest).filter(its -> its.getSerializedSize() > 0);
         return new RequestOptions(
-                timeout, consistency, keyspace, fence, group, left, member, partitionKey);
+                timeout,
+                consistency,
+                keyspace,
+                fence,
+                group,
+                left,
+                member,
+                partitionKey,
+                isInPartition);
     }
 
     /**
@@ -194,7 +231,8 @@ public final class RequestOptions {
                 group,
                 Optional.of(other),
                 member,
-                partitionKey);
+                partitionKey,
+                isInPartition);
     }
 
     /** The time limit of the whole call, in nanoseconds. */
@@ -212,6 +250,15 @@ public final class RequestOptions {
 
     /** A copy whose calls go to a given group, wherever their keyspace lives. */
     RequestOptions withGroup(int number) {
+        return withGroup(number, false);
+    }
+
+    /** A copy for one group, which then answers for its partition alone. */
+    RequestOptions withPartition(int group) {
+        return withGroup(group, true);
+    }
+
+    private RequestOptions withGroup(int number, boolean isInPartition) {
         if (number < Groups.FIRST)
             throw new IllegalArgumentException("groups are numbered from 1, not " + number);
         return new RequestOptions(
@@ -222,19 +269,36 @@ public final class RequestOptions {
                 OptionalInt.of(number),
                 quorum,
                 member,
-                partitionKey);
+                partitionKey,
+                isInPartition);
     }
 
     /** A copy in which only this member may answer member-specific calls, such as status calls. */
     RequestOptions withMember(String id) {
         return new RequestOptions(
-                timeout, consistency, keyspace, fence, group, quorum, id, partitionKey);
+                timeout,
+                consistency,
+                keyspace,
+                fence,
+                group,
+                quorum,
+                id,
+                partitionKey,
+                isInPartition);
     }
 
     /** A copy whose calls without keys go to the partition of this key. */
     RequestOptions withPartitionKey(Bytes key) {
         return new RequestOptions(
-                timeout, consistency, keyspace, fence, group, quorum, member, Optional.of(key));
+                timeout,
+                consistency,
+                keyspace,
+                fence,
+                group,
+                quorum,
+                member,
+                Optional.of(key),
+                isInPartition);
     }
 
     Optional<Bytes> partitionKey() {

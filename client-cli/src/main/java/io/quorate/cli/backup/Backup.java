@@ -306,7 +306,7 @@ final class Backup {
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {
-        KvClient group = client.inGroup(number);
+        KvClient group = client.onlyPartitionIn(number);
         try {
             boolean mayHaveLeader =
                     snapshots.doubts().isEmpty() || !status(group).leader().isEmpty();

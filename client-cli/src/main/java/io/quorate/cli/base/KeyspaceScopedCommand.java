@@ -1,7 +1,7 @@
 package io.quorate.cli.base;
 
 import io.quorate.client.KvClient;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 
 import java.util.Optional;
 import java.util.Set;
@@ -20,11 +20,9 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
     }
 
     /** The partitions of the command's keyspace; empty if it has none. */
-    public final Optional<Partitions> partitions(KvClient client) {
+    public final Optional<Partitioning> partitions(KvClient client) {
         String keyspace = globals().keyspace();
-        return keyspace.isEmpty()
-                ? Optional.empty()
-                : client.keyspaces().state(keyspace).partitions();
+        return keyspace.isEmpty() ? Optional.empty() : client.keyspaces().partitioning(keyspace);
     }
 
     /** A client for the group of {@code --keyspace}, if given. Fails if the keyspace is unknown. */

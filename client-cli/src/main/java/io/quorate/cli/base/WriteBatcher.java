@@ -6,7 +6,7 @@ import io.quorate.client.Keys;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
 import io.quorate.client.Limits;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
@@ -32,7 +32,7 @@ public final class WriteBatcher {
     private record Write(Bytes key, Txn.Operation operation, Consumer<TxnResult.Each> onResult) {}
 
     private final Kv store;
-    private final Supplier<Optional<Partitions>> partitions;
+    private final Supplier<Optional<Partitioning>> partitions;
     private final Map<Bytes, Write> batch = new LinkedHashMap<>();
     private final AtomicLong count = new AtomicLong();
     private long batchBytes;
@@ -40,7 +40,7 @@ public final class WriteBatcher {
     private boolean isPartlyDone;
 
     /** {@code partitions} is asked only if the keyspace refuses a transaction. */
-    public WriteBatcher(Kv store, Supplier<Optional<Partitions>> partitions) {
+    public WriteBatcher(Kv store, Supplier<Optional<Partitioning>> partitions) {
         this.store = store;
         this.partitions = partitions;
     }
@@ -86,7 +86,7 @@ public final class WriteBatcher {
             send(writes);
         } catch (KvException why) {
             if (why.reason() != Reason.UNSUPPORTED) throw why;
-            Partitions spread = partitions.get().orElseThrow(() -> why);
+            Partitioning spread = partitions.get().orElseThrow(() -> why);
             Map<Integer, List<Write>> parts =
                     writes.stream().collect(Collectors.groupingBy(write -> spread.of(write.key)));
             isPartlyDone = true;

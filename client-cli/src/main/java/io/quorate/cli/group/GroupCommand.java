@@ -11,6 +11,7 @@ import io.quorate.cli.status.StatusCommand;
 import io.quorate.client.Header;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
+import io.quorate.client.Partitioning;
 import io.quorate.client.Placement;
 
 import picocli.CommandLine.Command;
@@ -55,7 +56,20 @@ public final class GroupCommand extends CommandGroup {
         String name;
 
         final int number(KvClient client) {
-            return name.matches("[0-9]{1,9}") ? Integer.parseInt(name) : client.groups().of(name);
+            List<Integer> all = numbers(client);
+            if (all.size() == 1) return all.getFirst();
+            throw usageError(
+                    "the keyspace '%s' is partitioned: name one of its groups, %d to %d"
+                            .formatted(name, all.getFirst(), all.getLast()));
+        }
+
+        /** A partitioned keyspace has several groups. */
+        final List<Integer> numbers(KvClient client) {
+            if (name.matches("[0-9]{1,9}")) return List.of(Integer.parseInt(name));
+            return client.keyspaces()
+                    .partitioning(name)
+                    .map(Partitioning::groups)
+                    .orElseGet(() -> List.of(client.groups().of(name)));
         }
     }
 
@@ -183,6 +197,7 @@ public final class GroupCommand extends CommandGroup {
                 "",
                 "A group on all members becomes a placed one, and stays one. The planner then",
                 "adds or removes replicas, one at a time. Group 1 is always on all members.",
+                "The name of a partitioned keyspace stands for all its groups.",
                 "",
                 "Examples:",
                 "  kvctl group set-copies orders 3"
@@ -195,15 +210,17 @@ public final class GroupCommand extends CommandGroup {
         @Override
         protected int run(KvClient client) throws IOException {
             checkRange("N", copies, 1, COPIES_MAX);
-            int group = number(client);
-            Header header = client.placement().setCopies(group, copies).header();
-            return print(
-                    "set the copies of group "
-                            + group
-                            + " to "
-                            + copies
-                            + ": see 'kvctl placement'",
-                    json -> json.field("number", group).field("copies", copies).header(header));
+            for (int group : numbers(client)) {
+                Header header = client.placement().setCopies(group, copies).header();
+                print(
+                        "set the copies of group "
+                                + group
+                                + " to "
+                                + copies
+                                + ": see 'kvctl placement'",
+                        json -> json.field("number", group).field("copies", copies).header(header));
+            }
+            return ExitCode.DONE;
         }
     }
 }

@@ -10,7 +10,6 @@ import io.quorate.client.Bytes;
 import io.quorate.client.ConflictException;
 import io.quorate.client.Consistency;
 import io.quorate.client.GetResult;
-import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
@@ -22,7 +21,9 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -34,6 +35,7 @@ import java.util.StringJoiner;
             "",
             "If a key does not exist, the exit code is 1. Several keys are read at one revision.",
             "Each is printed on a line with a tab and its value, as 'kvctl range' does.",
+            "Each partition of a partitioned keyspace has a revision of its own.",
             "",
             "In a quorum keyspace a key may have several values. Each is then printed on such a",
             "line, and the exit code is 10. Several keys are read one after the other there.",
@@ -72,14 +74,17 @@ public final class GetCommand extends ReadCommand {
     protected int run(Kv store) throws IOException {
         if (isSeveral()) rejectOptions("with several keys", "--raw");
         int code = ExitCode.DONE;
-        Optional<Header> firstRead = Optional.empty();
-        for (Bytes key : keys.stream().map(Subcommand::bytes).toList()) {
+        Map<Integer, Header> firstReads = new HashMap<>();
+        List<Bytes> all = keys.stream().map(Subcommand::bytes).toList();
+        if (isGiven("--revision") && all.stream().map(this::partitionOf).distinct().count() > 1)
+            throw usageError("each partition has revisions of its own: read one at a time");
+        for (Bytes key : all) {
             try {
-                GetResult result =
-                        firstRead.isPresent() ? asOf(firstRead.get(), key) : store.get(key);
-                if (firstRead.isEmpty()) explain(result.header());
-                if (firstRead.isEmpty() && isSeveral() && hasOneRevision(result.header()))
-                    firstRead = Optional.of(result.header());
+                Optional<Header> first = Optional.ofNullable(firstReads.get(partitionOf(key)));
+                GetResult result = first.isPresent() ? asOf(first.get(), key) : store.get(key);
+                if (first.isEmpty()) explain(result.header());
+                if (result.header().quorum().isEmpty())
+                    firstReads.putIfAbsent(partitionOf(key), result.header());
                 if (!printResult(key, result)) code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
             } catch (ConflictException conflict) {
                 printSiblings(key, conflict.siblings());
@@ -129,10 +134,9 @@ public final class GetCommand extends ReadCommand {
         return words.add(Text.word(key)).add("VALUE").toString();
     }
 
-    /** Whether all keys of the keyspace can be read at the revision of this response. */
-    private boolean hasOneRevision(Header read) {
-        if (read.quorum().isPresent()) return false;
-        return read.group() == Groups.FIRST || partitions().isEmpty();
+    /** Keys with the same number can be read at one revision. */
+    private int partitionOf(Bytes key) {
+        return isSeveral() ? partitions().map(its -> its.of(key)).orElse(0) : 0;
     }
 
     private boolean isSeveral() {

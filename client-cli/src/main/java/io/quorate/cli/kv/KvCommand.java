@@ -8,7 +8,7 @@ import io.quorate.client.DoneException;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 import io.quorate.client.Ring;
 import io.quorate.client.Session;
 import io.quorate.client.Txn;
@@ -28,7 +28,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     @Mixin private SessionFile session;
 
     private KvClient client;
-    private Optional<Partitions> partitions = Optional.empty();
+    private Optional<Partitioning> partitions = Optional.empty();
     private boolean isDescribed;
 
     /** Does the command's work, and returns the exit code. */
@@ -47,7 +47,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     /**
      * The partitions of the keyspace; empty if it has none. Only the first call asks the cluster.
      */
-    final Optional<Partitions> partitions() {
+    final Optional<Partitioning> partitions() {
         if (!isDescribed) partitions = partitions(client);
         isDescribed = true;
         return partitions;

@@ -148,8 +148,8 @@ public final class DigestCommand extends KeyspaceScopedCommand {
             return List.of(inGroup(client));
         } catch (KvException why) {
             if (why.reason() != Reason.UNSUPPORTED) throw why;
-            return partitions(client).orElseThrow(() -> why).all().stream()
-                    .map(its -> client.inGroup(its.group()))
+            return partitions(client).orElseThrow(() -> why).groups().stream()
+                    .map(client::inGroup)
                     .toList();
         }
     }

@@ -16,9 +16,12 @@ import java.util.Optional;
 final class ClusterTtlLookup implements TtlLookup {
 
     private final KvClient client;
+    private final String namePrefix;
     private Optional<Boolean> seesAllLeases = Optional.empty();
 
-    ClusterTtlLookup(KvClient client) {
+    /** The name of a shared lease is {@code namePrefix} and its id. */
+    ClusterTtlLookup(KvClient client, String namePrefix) {
+        this.namePrefix = namePrefix;
         this.client = client;
     }
 
@@ -26,7 +29,7 @@ final class ClusterTtlLookup implements TtlLookup {
     public Optional<KeyTtl> ofLease(long lease) {
         try {
             long millis = Math.max(1, client.leases().timeToLive(lease).left().toMillis());
-            String shared = lease < Limits.OWN_LEASE_MIN ? Long.toString(lease) : "";
+            String shared = lease < Limits.OWN_LEASE_MIN ? namePrefix + lease : "";
             return Optional.of(new KeyTtl.Left(millis, shared));
         } catch (KvException why) {
             // A user without the permission "lease" cannot see any lease.
@@ -42,7 +45,7 @@ final class ClusterTtlLookup implements TtlLookup {
      */
     @Override
     public KeyTtl ofHiddenLease(long lease) {
-        return seesAllLeases() ? new KeyTtl.Left(0, "") : new KeyTtl.Unknown(Long.toString(lease));
+        return seesAllLeases() ? new KeyTtl.Left(0, "") : new KeyTtl.Unknown(namePrefix + lease);
     }
 
     private synchronized boolean seesAllLeases() {

@@ -11,6 +11,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
+import io.quorate.client.Partitioning;
 import io.quorate.client.Partitions;
 import io.quorate.client.RangeQuery;
 
@@ -35,7 +36,7 @@ final class Export {
     private final boolean isOfRing;
 
     /** The partitions that the export spans; empty if one group holds its keys. */
-    private final Optional<Partitions> partitions;
+    private final Optional<Partitioning> partitions;
 
     private final boolean isRevisionGiven;
     private final AtomicLong progress = new AtomicLong();
@@ -55,7 +56,10 @@ final class Export {
         isOfRing = now.quorum().isPresent();
         String cluster = HexFormat.of().toHexDigits(now.clusterId());
         KeyspaceState state = latest.keyspaces().state(keyspace);
-        partitions = state.partitions().filter(its -> !its.areTogether(Keys.prefix(prefix)));
+        partitions =
+                state.partitions()
+                        .map(Partitions::partitioning)
+                        .filter(its -> !its.areTogether(Keys.prefix(prefix)));
         head = new ExportHeader(cluster, keyspace, state.keyspace().id(), prefix, now.revision());
     }
 
@@ -119,7 +123,7 @@ final class Export {
                         ? Export::withSiblings
                         : partitions.isPresent()
                                 ? this::withTtlsOfPartitions
-                                : new ClusterTtlLookup(latest)::withTtls;
+                                : new ClusterTtlLookup(latest, "")::withTtls;
         try (var keys = new KeyCursor(reader, head.prefix(), lastKey)) {
             while (true) {
                 List<Entry> page = keys.nextPage(toEntries);
@@ -138,14 +142,17 @@ final class Export {
     private List<Entry> withTtlsOfPartitions(List<KeyValue> page) {
         return page.stream()
                 .collect(Collectors.groupingBy(kv -> partitions.orElseThrow().of(kv.key())))
-                .values()
+                .entrySet()
                 .stream()
-                .flatMap(
-                        kvs ->
-                                new ClusterTtlLookup(latest.partitionOf(kvs.getFirst().key()))
-                                        .withTtls(kvs).stream())
+                .flatMap(part -> withTtls(part.getKey(), part.getValue()).stream())
                 .sorted(Comparator.comparing(Entry::key))
                 .toList();
+    }
+
+    /** Leases of different partitions can have the same id, so their names hold the partition. */
+    private List<Entry> withTtls(int partition, List<KeyValue> kvs) {
+        KvClient there = latest.partitionOf(kvs.getFirst().key());
+        return new ClusterTtlLookup(there, partition + "-").withTtls(kvs);
     }
 
     /** Groups a quorum keyspace's page by key. The page has all siblings of each of its keys. */

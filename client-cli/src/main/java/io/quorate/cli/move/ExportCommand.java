@@ -8,6 +8,7 @@ import io.quorate.cli.output.ProgressLine;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Partitioning;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 
 @Command(
@@ -52,6 +54,12 @@ public final class ExportCommand extends MoveCommand {
             description = "If FILE.part exists, continue it at the revision that it holds.")
     private boolean resumes;
 
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Export only this partition, from 0 on. The others may be down or lost.")
+    private int partition;
+
     @Override
     public Set<SharedOption> uses() {
         return SharedOption.ofRequests(SharedOption.KEYSPACE, SharedOption.REVISION);
@@ -60,7 +68,11 @@ public final class ExportCommand extends MoveCommand {
     @Override
     protected int run(KvClient client) throws IOException {
         if (file.equals(STANDARD_STREAM)) rejectOptions("without a FILE", "--resume");
-        var export = new Export(client, keyspace(), prefix());
+        var export =
+                new Export(
+                        isGiven("--partition") ? ofPartition(client) : client,
+                        keyspace(),
+                        prefix());
         try {
             if (file.equals(STANDARD_STREAM)) print(export);
             else save(export);
@@ -71,6 +83,14 @@ public final class ExportCommand extends MoveCommand {
         } catch (KvException | MoveException | IOException failure) {
             return failed(failure, Outcome.NOT_DONE, state(failure));
         }
+    }
+
+    private KvClient ofPartition(KvClient client) {
+        rejectOptions("with --partition", "--resume");
+        Optional<Partitioning> all = partitions(client);
+        if (all.isEmpty()) rejectOptions("in a keyspace without partitions", "--partition");
+        checkRange("--partition", partition, 0, all.orElseThrow().count() - 1);
+        return client.onlyPartitionIn(all.orElseThrow().groups().get(partition));
     }
 
     private void print(Export export) throws Streams.BrokenStream {

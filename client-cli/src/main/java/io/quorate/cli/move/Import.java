@@ -9,6 +9,8 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Partitioning;
+import io.quorate.client.Partitions;
 import io.quorate.client.core.Reason;
 
 import java.io.Closeable;
@@ -103,7 +105,8 @@ final class Import {
             revision = checkpoint.get().restore(stats, exists).orElse(revision);
         }
         save();
-        batcher = Optional.of(new ImportBatcher(client, policy, target.partitions(), this::settle));
+        Optional<Partitioning> partitions = target.partitions().map(Partitions::partitioning);
+        batcher = Optional.of(new ImportBatcher(client, policy, partitions, this::settle));
         if (policy.isOfSets()) recallSets(source, batcher.get());
         List<String> warnings = new ArrayList<>();
         if (target.partitions().isEmpty())

@@ -6,7 +6,7 @@ import io.quorate.cli.move.source.Entry;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class ImportBatcher {
     private final Optional<RingWrites> ring;
     private final ImportPolicy policy;
     private final BiConsumer<Entry, KeyOutcome> settled;
-    private final Optional<Partitions> partitions;
+    private final Optional<Partitioning> partitions;
     private final Map<Integer, ImportTransactions> groups = new ConcurrentHashMap<>();
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
@@ -60,14 +60,14 @@ final class ImportBatcher {
     ImportBatcher(
             KvClient client,
             ImportPolicy policy,
-            Optional<Partitions> partitions,
+            Optional<Partitioning> partitions,
             BiConsumer<Entry, KeyOutcome> settled) {
         this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, client, its));
         this.client = ring.isPresent() ? client : client.exactlyOnce();
         this.policy = policy;
         this.settled = settled;
         this.partitions = partitions;
-        this.waitingCounts = new int[partitions.map(its -> its.all().size()).orElse(1)];
+        this.waitingCounts = new int[partitions.map(Partitioning::count).orElse(1)];
         this.waitingBytes = new long[waitingCounts.length];
     }
 

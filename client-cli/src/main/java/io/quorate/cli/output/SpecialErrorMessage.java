@@ -36,6 +36,21 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "the fence is from another group",
                             "Give the lock and the write the same --keyspace"),
                     new SpecialErrorMessage(
+                            Reason.UNSUPPORTED,
+                            "partition",
+                            "the keyspace is partitioned",
+                            "See docs/users/partitions.md"),
+                    new SpecialErrorMessage(
+                            Reason.OUTCOME_UNKNOWN,
+                            "across partitions",
+                            "a partition has failed",
+                            "Repeat it"),
+                    new SpecialErrorMessage(
+                            Reason.KEYSPACE_EXISTS,
+                            "is being deleted",
+                            "the name is not free yet",
+                            "Try again then"),
+                    new SpecialErrorMessage(
                             Reason.WOULD_LOSE_QUORUM,
                             "the keyspace ",
                             "the change would stop a keyspace",

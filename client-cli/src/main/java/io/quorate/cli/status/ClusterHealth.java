@@ -70,17 +70,17 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
      * @throws KvException if no majority confirms one
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
+        // A description is a linearizable read too, and needs no key of the group.
+        if (!keyspace.equals("default"))
+            return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
         try {
             KvClient reader = client.with(latest).keyspace(keyspace);
             return reader.get(Bytes.utf8("any")).header().revision();
         } catch (KvException why) {
-            if (!ErrorMessages.isDenial(why) && why.reason() != Reason.KEYSPACE_LOADING) throw why;
-            // This user may not read keys, or nobody may yet. Get the revision from the keyspace's
-            // metadata instead, which is also a linearizable read.
-            return keyspace.equals("default")
-                    ? client.keyspaces().list().header().revision()
-                    : client.keyspaces().describe(keyspace).header().revision();
+            if (!ErrorMessages.isDenial(why)) throw why;
+            // This user may not read keys. The list of keyspaces is also a linearizable read.
+            return client.keyspaces().list().header().revision();
         }
     }
 

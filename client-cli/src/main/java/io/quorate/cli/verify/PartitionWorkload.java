@@ -6,7 +6,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Session;
@@ -45,7 +45,7 @@ public final class PartitionWorkload implements AutoCloseable {
 
     private final KvClient client;
     private final int keys;
-    private final Partitions partitions;
+    private final Partitioning partitions;
     private final MemberClients members;
     private final ResumedWatch watch;
     private final OperationExecutor executor = new OperationExecutor("", 0);
@@ -59,8 +59,8 @@ public final class PartitionWorkload implements AutoCloseable {
                 any.with(any.options().withConsistency(Consistency.LINEARIZABLE))
                         .keyspace(keyspace);
         this.keys = keys;
-        this.partitions = client.keyspaces().state(keyspace).partitions().orElseThrow();
-        this.recorders = partitions.all().stream().map(_ -> new WorkloadRecorder()).toList();
+        this.partitions = client.keyspaces().partitioning(keyspace).orElseThrow();
+        this.recorders = partitions.groups().stream().map(_ -> new WorkloadRecorder()).toList();
         this.watch = new ResumedWatch(client, partitions);
         this.members = new MemberClients(client, addresses);
     }
@@ -208,7 +208,7 @@ public final class PartitionWorkload implements AutoCloseable {
                             .toList();
             return new Outcome.Ok(
                     new Response.Pairs(pairs),
-                    shown.groups().get(partitions.all().get(partition).group()).read());
+                    shown.groups().get(partitions.groups().get(partition)).read());
         }
 
         private void checkOrder(List<KeyValue> kvs) {

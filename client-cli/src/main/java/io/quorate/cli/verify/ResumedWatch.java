@@ -4,7 +4,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KeyChange;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 import io.quorate.client.Token;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
@@ -42,7 +42,7 @@ final class ResumedWatch implements AutoCloseable {
     private record Change(String key, Optional<String> value) {}
 
     private final KvClient client;
-    private final Partitions partitions;
+    private final Partitioning partitions;
     private final Thread thread;
 
     /** Each partition's changes by their revision. Guarded by this, like the two fields below. */
@@ -52,11 +52,11 @@ final class ResumedWatch implements AutoCloseable {
     private Token token;
     private volatile boolean isClosed;
 
-    ResumedWatch(KvClient client, Partitions partitions) {
+    ResumedWatch(KvClient client, Partitioning partitions) {
         this.client = client;
         this.partitions = partitions;
         this.changes =
-                partitions.all().stream()
+                partitions.groups().stream()
                         .<NavigableMap<Long, Change>>map(_ -> new TreeMap<>())
                         .toList();
         try (Watch first = client.watch(ALL)) {
@@ -138,7 +138,7 @@ final class ResumedWatch implements AutoCloseable {
     }
 
     private long through(int partition) {
-        return token().floors().groups().get(partitions.all().get(partition).group()).read();
+        return token().floors().groups().get(partitions.groups().get(partition)).read();
     }
 
     private synchronized Verdict find(int partition, List<Operation> writes) {

@@ -311,6 +311,18 @@ final class KeyspacePlacement {
         return group.state().directory().named(name).filter(its -> its.partition().isPresent());
     }
 
+    /** Throws a gRPC error if a partitioned keyspace has this name. */
+    void requireNoPartitions(String name) {
+        Optional<KeyspaceLocation> first = partitioned(name);
+        if (first.isEmpty()) return;
+        String state =
+                first.get().isDeleting()
+                        ? "is being deleted, which ends when each partition has a leader: see"
+                                + " 'kvctl placement'"
+                        : "exists";
+        throw ApiError.KEYSPACE_EXISTS.notDone("keyspace '" + name + "' " + state);
+    }
+
     /** The protobuf description of a keyspace that is listed in this group's state. */
     io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
@@ -353,6 +365,8 @@ final class KeyspacePlacement {
         for (Keyspace listed : group.state().keyspaces().all()) {
             if (!isWanted.test(listed.id())) continue;
             List<KeyspaceLocation> locations = homes.getOrDefault(listed.id(), List.of());
+            // Only some partitions may be left, and their sum would pass for the keyspace.
+            if (locations.stream().anyMatch(KeyspaceLocation::isDeleting)) continue;
             List<io.quorate.v1.Keyspace> parts =
                     locations.isEmpty()
                             ? List.of(toWire(listed))

@@ -7,7 +7,6 @@ import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.api.ring.RingRequests;
 import io.quorate.auth.Permit;
-import io.quorate.call.ApiError;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
@@ -114,9 +113,7 @@ record KeyspacesService(
         Runnable create =
                 () -> {
                     // The keyspace's own replicas may be what leaves no room for it.
-                    if (placement.partitioned(keyspace.getName()).isPresent())
-                        throw ApiError.KEYSPACE_EXISTS.notDone(
-                                "keyspace '" + keyspace.getName() + "' exists");
+                    placement.requireNoPartitions(keyspace.getName());
                     List<Route.InGroup> groups =
                             placement.newPartitions(
                                     count,

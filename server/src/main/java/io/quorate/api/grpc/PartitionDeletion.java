@@ -31,6 +31,7 @@ record PartitionDeletion(GroupContext first, KeyspacePlacement placement, EventL
     /** Responds when all partitions are deleted, so no write to them succeeds after that. */
     void delete(String name, int keyspace, StreamObserver<KeyspaceResponse> responses) {
         var response = KeyspaceResponse.newBuilder();
+        response.getKeyspaceBuilder().setName(name).setId(keyspace);
         placement.keyspaces(id -> id == keyspace).forEach(response::setKeyspace);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
         var callback =

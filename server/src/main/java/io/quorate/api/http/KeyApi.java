@@ -168,6 +168,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             KeyRange keys = keys();
             var range = RangeRequest.newBuilder().setContext(ofRead());
             range.setStart(keys.getStart()).setEnd(keys.getEnd());
+            query.key("token").ifPresent(range.getContextBuilder()::setRevisions);
             query.number("limit").ifPresent(range::setLimit);
             query.choice("content", CONTENTS).ifPresent(range::setContent);
             return call(KvGrpc.getRangeMethod(), range.build(), new KeyResponses.Pages());

@@ -50,7 +50,7 @@ final class MultiTxnParts {
             BitSet partitions = partitioner.get().ofRequest(step);
             if (partitions.cardinality() > 1)
                 throw ApiError.UNSUPPORTED.notDone(
-                        "a range of the transaction spans partitions: name its keys,"
+                        "a range or a nested transaction spans partitions: name its keys,"
                                 + " or keep it below one partition key");
             return new GroupId(group.value() + Math.max(0, partitions.nextSetBit(0)));
         }

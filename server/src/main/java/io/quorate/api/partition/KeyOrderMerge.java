@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Merges the partitions' keys in ascending order. It reads a few from each, and more from a
@@ -58,7 +59,7 @@ final class KeyOrderMerge {
 
     private final SplitCall<RangeResponse> call;
     private final PartRequests parts;
-    private final MergeMemory memory;
+    private final LongAdder keysRead;
     private final int bytesPerRead;
     private final PriorityQueue<Source> sources =
             new PriorityQueue<>(
@@ -69,21 +70,19 @@ final class KeyOrderMerge {
     private long pageBytes;
     private long left;
     private boolean isReading = true;
-    private boolean hasMemory;
 
-    KeyOrderMerge(SplitCall<RangeResponse> call, PartRequests parts, MergeMemory memory) {
+    KeyOrderMerge(SplitCall<RangeResponse> call, PartRequests parts, LongAdder keysRead) {
         this.call = call;
         this.parts = parts;
-        this.memory = memory;
+        this.keysRead = keysRead;
         this.bytesPerRead = BUFFER_BYTES / Math.max(1, parts.groups().size());
         this.left = parts.limit();
     }
 
     /** Reads twice each partition's share of the limit, which is nearly always enough. */
     void begin() {
-        memory.take(MEBIBYTES);
-        hasMemory = true;
-        call.onEnd(this::release);
+        call.memory.hold(MEBIBYTES);
+        call.onEnd(this::stopTimer);
         call.onReady(this::merge);
         long keys =
                 Math.min(
@@ -103,7 +102,7 @@ final class KeyOrderMerge {
 
     private void add(Source source, RangeResponse read) {
         if (read.getKvsCount() == 0) return;
-        memory.keysRead().add(read.getKvsCount());
+        keysRead.add(read.getKvsCount());
         source.next = read.getKvs(0).getKey();
         source.isNextLarge = read.getValueOmitted();
         source.hasMore = read.getMore() || source.isNextLarge;
@@ -121,12 +120,12 @@ final class KeyOrderMerge {
         stopTimer();
         while (left > 0 && !sources.isEmpty()) {
             if (pageBytes >= MergedRanges.PAGE_BYTES) sendPage();
+            if (call.hasEnded()) return;
             if (pageBytes == 0 && !call.isReady()) {
                 timer = Optional.of(call.schedule(STALL_MILLIS_MAX, this::dropBuffers));
                 return;
             }
-            hasMemory = hasMemory || memory.free().tryAcquire(MEBIBYTES);
-            if (!hasMemory) {
+            if (!call.memory.tryHold(MEBIBYTES)) {
                 timer = Optional.of(call.schedule(MEMORY_RETRY_MILLIS, this::merge));
                 return;
             }
@@ -184,13 +183,7 @@ final class KeyOrderMerge {
             source.hasMore = true;
             source.kvs.clear();
         }
-        release();
-    }
-
-    private void release() {
-        stopTimer();
-        if (hasMemory) memory.free().release(MEBIBYTES);
-        hasMemory = false;
+        call.memory.hold(0);
     }
 
     private void stopTimer() {

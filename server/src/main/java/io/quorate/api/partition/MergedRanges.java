@@ -9,6 +9,8 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RangeSort;
 
+import java.util.concurrent.atomic.LongAdder;
+
 /** Checks a range across partitions, and begins its merge. Runs on the event loop. */
 final class MergedRanges {
 
@@ -21,7 +23,7 @@ final class MergedRanges {
             SplitCall<RangeResponse> call,
             PartitionedKeyspace keyspace,
             RangeRequest request,
-            MergeMemory memory) {
+            LongAdder keysRead) {
         Requests.checkRange(request);
         if (comparesRevisions(request))
             throw KeyspaceErrors.needsOneGroup(
@@ -30,8 +32,8 @@ final class MergedRanges {
         var parts = new PartRequests(keyspace, request);
         if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT) count(call, parts);
         else if (request.getSortValue() == 0 && request.getOrderValue() == 0)
-            new KeyOrderMerge(call, parts, memory).begin();
-        else new SortedMerge(call, parts, memory).begin();
+            new KeyOrderMerge(call, parts, keysRead).begin();
+        else new SortedMerge(call, parts, keysRead).begin();
     }
 
     private static boolean comparesRevisions(RangeRequest request) {

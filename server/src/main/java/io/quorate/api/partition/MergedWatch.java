@@ -10,7 +10,9 @@ import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,6 +29,9 @@ final class MergedWatch {
 
     /** The revision up to which the client has all changes of each partition. */
     private final SortedMap<GroupId, Long> through = new TreeMap<>();
+
+    /** The partitions that have responded since all of them last had. */
+    private final Set<GroupId> heard = new HashSet<>();
 
     MergedWatch(SplitCall<WatchResponse> call, PartitionedKeyspace keyspace, WatchRequest request) {
         this.call = call;
@@ -70,14 +75,18 @@ final class MergedWatch {
                                 group,
                                 WatchGrpc.getWatchMethod(),
                                 part.setFromRevision(revision + 1).build(),
-                                response -> withToken(group, response)));
+                                response -> pass(group, response)));
     }
 
-    private WatchResponse withToken(GroupId group, WatchResponse response) {
+    /** A response without events says that the watch is current, so it needs all partitions. */
+    private void pass(GroupId group, WatchResponse response) {
         through.put(group, response.getThrough());
+        heard.add(group);
+        if (heard.size() == through.size()) heard.clear();
+        else if (response.getEventsCount() == 0) return;
         WatchResponse.Builder next = response.toBuilder();
         next.getHeaderBuilder()
                 .setRevisions(keyspace.token(response.getHeader().getEpoch(), through));
-        return next.build();
+        call.send(next.build());
     }
 }

@@ -40,11 +40,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Decides which partitions serve a call, by its keys. A call may name the group of any partition,
@@ -55,11 +53,19 @@ public final class PartitionRouter implements CallSplitter {
     /** The memory of all ranges that this node merges. */
     private static final int MERGE_MEBIBYTES_MAX = 48;
 
+    /**
+     * The most requests to partitions that calls may send all at once. It is a fifth of the node's
+     * limit on requests, so that they leave room for calls with one key.
+     */
+    private static final int PARTS_MAX = 4_096;
+
     private final Supplier<Directory> directory;
     private final InnerCalls inner;
     private final long clusterId;
     private final NodeId node;
-    private final MergeMemory memory;
+    private final MergeBudget memory;
+    private final MergeBudget parts;
+    private final LongAdder keysRead = new LongAdder();
 
     /** {@code directory} gives the newest one that this node has seen. */
     public PartitionRouter(
@@ -72,12 +78,13 @@ public final class PartitionRouter implements CallSplitter {
         this.inner = inner;
         this.clusterId = clusterId;
         this.node = node;
-        this.memory = new MergeMemory(new Semaphore(MERGE_MEBIBYTES_MAX), new LongAdder(), errors);
+        this.memory = new MergeBudget(MERGE_MEBIBYTES_MAX, "ranges across partitions", errors);
+        this.parts = new MergeBudget(PARTS_MAX, "calls across partitions", errors);
     }
 
     /** How many keys this node has read from partitions for merged ranges. Thread-safe. */
     public long mergeKeysRead() {
-        return memory.keysRead().sum();
+        return keysRead.sum();
     }
 
     private Optional<PartitionedKeyspace> keyspaceOf(GroupId group) {
@@ -132,9 +139,13 @@ public final class PartitionRouter implements CallSplitter {
                     "use kvctl export and import, or kvctl snapshot save");
         RequestContext context = contextOf(request);
         if (context.getAtRevision() != 0) requireKnowledge(context, "a read at a revision");
+        // A part of a merged range has its own partition's revision, so no other may serve it.
+        if (request instanceof RangeRequest && context.getInPartition()) return Optional.empty();
         BitSet partitions = keyspace.partitioner().ofRequest(request);
         List<GroupId> groups = keyspace.groups(partitions);
-        boolean isResumed = request instanceof WatchRequest && !context.getRevisions().isEmpty();
+        boolean isResumed =
+                (request instanceof WatchRequest || request instanceof RangeRequest)
+                        && !context.getRevisions().isEmpty();
         if (groups.size() == 1 && !isResumed)
             return passed(group, groups.getFirst(), method, request);
         Optional<Consumer<SplitCall<A>>> merge = merge(keyspace, groups, request);
@@ -145,7 +156,7 @@ public final class PartitionRouter implements CallSplitter {
             requireKnowledge(context, "a watch that goes on from a revision");
         if (context.getLevel() == ConsistencyLevel.SESSION || !context.getSessionToken().isEmpty())
             requireKnowledge(context, "this client's session");
-        return Optional.of(serving(method, merge.get()));
+        return Optional.of(serving(keyspace.first(), method, merge.get()));
     }
 
     /** A released client would take one partition's revision for that of all. */
@@ -160,7 +171,7 @@ public final class PartitionRouter implements CallSplitter {
             PartitionedKeyspace keyspace, List<GroupId> groups, Object request) {
         return switch (request) {
             case RangeRequest range ->
-                    Optional.of(call -> MergedRanges.begin(typed(call), keyspace, range, memory));
+                    Optional.of(call -> MergedRanges.begin(typed(call), keyspace, range, keysRead));
             case WatchRequest watch ->
                     Optional.of(
                             call -> new MergedWatch(typed(call), keyspace, watch).begin(groups));
@@ -226,8 +237,9 @@ public final class PartitionRouter implements CallSplitter {
         requireUnnumbered(contextOf(request));
         return Optional.of(
                 serving(
+                        wanted,
                         method,
-                        split -> split.relay(wanted, method, request, UnaryOperator.identity())));
+                        split -> split.relay(wanted, method, request, split::send)));
     }
 
     /** A client is registered with one group, so no other can tell that a write is repeated. */
@@ -248,10 +260,15 @@ public final class PartitionRouter implements CallSplitter {
     }
 
     private <Q, A> ServerCallHandler<Q, A> serving(
-            MethodDescriptor<Q, A> method, Consumer<SplitCall<A>> serve) {
+            GroupId keyspace, MethodDescriptor<Q, A> method, Consumer<SplitCall<A>> serve) {
         Consumer<StreamObserver<A>> begin =
                 responses -> {
-                    var split = new SplitCall<>(inner, (ServerCallStreamObserver<A>) responses);
+                    var split =
+                            new SplitCall<>(
+                                    inner,
+                                    (ServerCallStreamObserver<A>) responses,
+                                    memory.new Claim(keyspace),
+                                    parts.new Claim(keyspace));
                     try {
                         serve.accept(split);
                     } catch (StatusRuntimeException refusal) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Merges a range in another order than the keys' ascending one. It reads one partition after the
@@ -30,20 +31,18 @@ final class SortedMerge {
     /** What a kept key takes beside its bytes. */
     private static final int ENTRY_BYTES = 128;
 
-    private static final int MEBIBYTES = Math.toIntExact(Limits.SORTED_BYTES_MAX >> 20);
-
     private final SplitCall<RangeResponse> call;
     private final PartRequests parts;
-    private final MergeMemory memory;
+    private final LongAdder keysRead;
     private final TreeSet<KeyValue> kept;
     private final SortedMap<Integer, ResponseHeader> headers = new TreeMap<>();
     private long bytes;
     private boolean hasMore;
 
-    SortedMerge(SplitCall<RangeResponse> call, PartRequests parts, MergeMemory memory) {
+    SortedMerge(SplitCall<RangeResponse> call, PartRequests parts, LongAdder keysRead) {
         this.call = call;
         this.parts = parts;
-        this.memory = memory;
+        this.keysRead = keysRead;
         this.kept = new TreeSet<>(order(parts.whole));
     }
 
@@ -61,8 +60,7 @@ final class SortedMerge {
     }
 
     void begin() {
-        memory.take(MEBIBYTES);
-        call.onEnd(() -> memory.free().release(MEBIBYTES));
+        holdMemory();
         read(parts.groups().iterator());
     }
 
@@ -80,7 +78,7 @@ final class SortedMerge {
     private void keep(RangeResponse page) {
         headers.putIfAbsent(page.getHeader().getGroup(), page.getHeader());
         hasMore |= page.getMore();
-        memory.keysRead().add(page.getKvsCount());
+        keysRead.add(page.getKvsCount());
         for (KeyValue kv : page.getKvsList()) {
             kept.add(kv);
             bytes += bytesOf(kv);
@@ -88,7 +86,12 @@ final class SortedMerge {
             bytes -= bytesOf(kept.removeLast());
             hasMore = true;
         }
-        if (bytes > Limits.SORTED_BYTES_MAX) call.fail(GrpcErrors.tooMuchToSort());
+        if (bytes > Limits.SORTED_BYTES_MAX) throw GrpcErrors.tooMuchToSort();
+        holdMemory();
+    }
+
+    private void holdMemory() {
+        call.memory.hold(Math.toIntExact(bytes >> 20) + 1);
     }
 
     private static long bytesOf(KeyValue kv) {

@@ -24,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * One client's call, and its parts in the partitions. The first failure of a part ends them all, so
@@ -32,6 +31,10 @@ import java.util.function.UnaryOperator;
  */
 final class SplitCall<A> {
 
+    /** The memory of the call, in MiB. It is freed however the call ends. */
+    final MergeBudget.Claim memory;
+
+    private final MergeBudget.Claim parts;
     private final InnerCalls inner;
     private final ServerCallStreamObserver<A> client;
     private final Context context = Context.current();
@@ -40,7 +43,13 @@ final class SplitCall<A> {
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
 
-    SplitCall(InnerCalls inner, ServerCallStreamObserver<A> client) {
+    SplitCall(
+            InnerCalls inner,
+            ServerCallStreamObserver<A> client,
+            MergeBudget.Claim memory,
+            MergeBudget.Claim parts) {
+        this.memory = memory;
+        this.parts = parts;
         this.inner = inner;
         this.client = client;
         client.setOnCancelHandler(this::end);
@@ -52,7 +61,7 @@ final class SplitCall<A> {
         onReady = action;
     }
 
-    /** Sets what frees the call's memory, however it ends. */
+    /** Sets what runs when the call ends, however it does. */
     void onEnd(Runnable action) {
         onEnd = action;
     }
@@ -79,18 +88,13 @@ final class SplitCall<A> {
         return inner.loop().schedule(ifOpen, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Passes a part's responses to the client, as fast as it reads them. Its end ends the call. */
-    <Q> void relay(
-            GroupId group, MethodDescriptor<Q, A> method, Q request, UnaryOperator<A> change) {
+    /** Reads a part's responses only as fast as the client reads. Its end ends the call. */
+    <Q> void relay(GroupId group, MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         start(
                 group,
                 method,
                 request,
-                new Part<>(
-                        response -> send(change.apply(response)),
-                        client::isReady,
-                        this::complete,
-                        this::fail));
+                new Part<>(each, client::isReady, this::complete, this::fail));
     }
 
     /** Reads all responses of a part, and then runs {@code then}. */
@@ -103,12 +107,16 @@ final class SplitCall<A> {
         start(group, method, request, new Part<>(each, () -> true, then, this::fail));
     }
 
-    /** Asks all groups at once for one response each, which {@code then} gets in their order. */
+    /**
+     * Asks all groups at once for one response each, which {@code then} gets in their order. Throws
+     * a gRPC error if the node has too many such requests.
+     */
     <Q, R> void askAll(
             List<GroupId> groups,
             MethodDescriptor<Q, R> method,
             Function<GroupId, Q> request,
             Consumer<List<R>> then) {
+        parts.hold(groups.size());
         var responses = new TreeMap<GroupId, R>();
         var missing = new HashSet<>(groups);
         if (groups.isEmpty()) then.accept(List.of());
@@ -120,7 +128,9 @@ final class SplitCall<A> {
                     response -> responses.put(group, response),
                     () -> {
                         missing.remove(group);
-                        if (missing.isEmpty()) then.accept(List.copyOf(responses.values()));
+                        if (!missing.isEmpty()) return;
+                        parts.hold(0);
+                        then.accept(List.copyOf(responses.values()));
                     });
     }
 
@@ -200,6 +210,8 @@ final class SplitCall<A> {
         hasEnded = true;
         List.copyOf(open).forEach(part -> part.call.ifPresent(LocalCall::cancel));
         open.clear();
+        memory.hold(0);
+        parts.hold(0);
         onEnd.run();
         return true;
     }
@@ -225,7 +237,11 @@ final class SplitCall<A> {
 
         @Override
         public void received(R response) {
-            if (!hasEnded) each.accept(response);
+            try {
+                if (!hasEnded) each.accept(response);
+            } catch (StatusRuntimeException refusal) {
+                fail(refusal);
+            }
         }
 
         @Override

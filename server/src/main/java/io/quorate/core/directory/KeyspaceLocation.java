@@ -82,6 +82,11 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return route instanceof Route.InGroup group ? group.partition() : Optional.empty();
     }
 
+    /** Whether this is a partition of a keyspace whose deletion has begun. */
+    public boolean isDeleting() {
+        return partition().filter(Partition::isDeleting).isPresent();
+    }
+
     /** The id under which a node takes part in this group or ring; empty if it does not. */
     public Optional<NodeId> replicaOn(NodeId node) {
         return placed().isPresent() ? placed().get().replicaOn(node) : Optional.of(node);

@@ -4,7 +4,6 @@ import io.quorate.core.NodeId;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Partition;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.Engine;
@@ -293,7 +292,7 @@ public final class GroupReconciler {
     private void deleteIfAsked(ManagedGroup managed) {
         directory
                 .find(managed.group)
-                .filter(its -> its.partition().filter(Partition::isDeleting).isPresent())
+                .filter(KeyspaceLocation::isDeleting)
                 .map(its -> its.keyspace().id())
                 .filter(managed.state.keyspaces()::isLive)
                 .ifPresent(id -> managed.propose(new Command.DeleteKeyspace(id)));

@@ -83,13 +83,18 @@ public record StandbyStatus(
 
     /**
      * The name that operators see for a group: the name of its keyspace. The metadata group (group
-     * 1) is named after the default keyspace.
+     * 1) is named after the default keyspace, and a partition as in {@code users/3}.
      */
     public static String keyspaceOf(Directory directory, GroupId group) {
         if (group.isFirst()) return Keyspaces.DEFAULT_NAME;
         return directory
                 .find(group)
-                .map(location -> location.keyspace().name())
+                .map(
+                        location ->
+                                location.keyspace().name()
+                                        + location.partition()
+                                                .map(its -> "/" + its.index())
+                                                .orElse(""))
                 .orElse("group " + group.value());
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.deploy.partition;
 import static io.quorate.client.Bytes.utf8;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,10 +14,11 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
-import io.quorate.client.Partitions;
+import io.quorate.client.Partitioning;
 import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Token;
+import io.quorate.deploy.etcd.EtcdClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.Eventually;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -97,8 +100,8 @@ class PartitionsIT {
         return keys;
     }
 
-    private static Partitions partitions(String keyspace) {
-        return client.keyspaces().state(keyspace).partitions().orElseThrow();
+    private static Partitioning partitions(String keyspace) {
+        return client.keyspaces().partitioning(keyspace).orElseThrow();
     }
 
     private static List<Bytes> keys(Kv store, RangeQuery query) {
@@ -151,6 +154,52 @@ class PartitionsIT {
     }
 
     @Test
+    void leasesWithOneIdInTwoPartitionsStayApartInAnExport(@TempDir Path directory) {
+        List<Bytes> keys = fill(users, "twin/");
+        Bytes brief = keys.getFirst();
+        Partitioning partitions = partitions("users");
+        Bytes lasting =
+                keys.stream()
+                        .filter(key -> partitions.of(key) != partitions.of(brief))
+                        .findFirst()
+                        .orElseThrow();
+        users.partitionOf(brief).leases().grant(88, Duration.ofHours(1));
+        users.partitionOf(lasting).leases().grant(88, Duration.ofHours(20));
+        users.put(brief, brief, 88);
+        users.put(lasting, lasting, 88);
+        Path file = directory.resolve("keys.jsonl");
+        kvctl("export --keyspace users --prefix twin/ " + file);
+        kvctl("import " + file);
+        long lease = client.get(lasting).kv().orElseThrow().lease();
+        assertTrue(client.leases().timeToLive(lease).left().toHours() > 1);
+    }
+
+    @Test
+    void aBackupIsConfirmedByEachPartition(@TempDir Path directory) {
+        KvClient uneven = create("uneven", "--partitions 2 --copies 1");
+        // This is the key that a backup reads to confirm the revision of group 1.
+        uneven.put(utf8("any"), Bytes.EMPTY);
+        kvctl("snapshot save --up-to-date " + directory.resolve("all.qs"));
+    }
+
+    @Test
+    void severalKeysOfOnePartitionAreReadAtOneRevision() {
+        fill(users, "several/");
+        users.put(utf8("several/10/more"), Bytes.EMPTY);
+        String read = kvctl("get --keyspace users -o json several/10 several/10/more");
+        assertTrue(read.contains("at_revision"), read);
+        assertRefused(
+                "revisions of its own",
+                "get --keyspace users --revision 1 several/10 several/11 several/12 several/13");
+    }
+
+    @Test
+    void groupCommandsTakeTheKeyspaceOrNameItsGroups() {
+        assertEquals(4, kvctl("group set-copies users 1").lines().count());
+        assertRefused("name one of its groups", "group describe users");
+    }
+
+    @Test
     void describeNamesAPartitionThatIsFarLargerThanTheOthers() {
         KvClient skewed =
                 create("skewed", "--partitions 2 --partition-depth 1 --copies 1 --max-keys 100");
@@ -200,6 +249,12 @@ class PartitionsIT {
                             .get("token")
                             .getAsString();
             fill(users, "http/");
+            for (String prefix : List.of("http/", "http/10/")) {
+                var then = get("/v1/range/users?prefix=" + prefix + "&token=" + token);
+                var page = http.send(then, HttpResponse.BodyHandlers.ofString());
+                assertEquals(200, page.statusCode(), page::body);
+                assertFalse(page.body().contains("\"key\""), page::body);
+            }
             for (String key : List.of("http/10", "http/11", "http/12"))
                 assertEquals(
                         key,
@@ -252,6 +307,46 @@ class PartitionsIT {
                 12, released(release, "range --prefix " + prefix).expect(0).text().lines().count());
         ProgramResult watched = released(release, "watch --prefix " + prefix);
         assertTrue(watched.exitCode() != 0 && watched.err().contains("0.4.0"), watched::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ReleasedDistribution.FIRST,
+                ReleasedDistribution.SECOND,
+                ReleasedDistribution.THIRD
+            })
+    void aReleasedJavaClientSeesAllKeysOrIsRefused(String release) {
+        Path home = ReleasedDistribution.home(release);
+        Path tests = Distribution.project().resolve("deploy/it/target/test-classes");
+        ProgramResult ended =
+                ProgramResult.run(
+                        home.resolve("runtime/bin/java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        home.resolve("lib/kvctl.jar") + File.pathSeparator + tests,
+                        ReleasedClientProgram.class.getName(),
+                        cluster.endpoints(),
+                        "users",
+                        "java-" + release + "/");
+        assertEquals(
+                """
+                get: 12
+                range: 12
+                count: 12
+                session: UNSUPPORTED
+                watch: UNSUPPORTED
+                pipeline: UNSUPPORTED
+                """,
+                ended.expect(0).text());
+    }
+
+    @Test
+    void etcdsApiIsRefused() {
+        try (var etcd = EtcdClient.in("users", cluster.node("n2").clientAddress())) {
+            var why = assertThrows(RuntimeException.class, () -> etcd.range(EtcdClient.prefix("")));
+            assertTrue(why.toString().contains("without partitions"), why::toString);
+        }
     }
 
     private static ProgramResult released(String release, String line) {

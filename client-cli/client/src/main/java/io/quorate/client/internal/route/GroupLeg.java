@@ -30,7 +30,7 @@ public record GroupLeg(
         Optional<RoutedCall<?>> router) {
 
     /** The partitions of a call that needs several. */
-    public record Spread(Partitioner partitioner, BitSet partitions) {}
+    public record Spread(int firstGroup, Partitioner partitioner, BitSet partitions) {}
 
     /** Present if a member must merge the call, which then needs a gRPC call of its own. */
     public Optional<Spread> spread() {

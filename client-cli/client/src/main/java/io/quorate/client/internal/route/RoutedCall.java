@@ -142,14 +142,15 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         } else if (partitions.cardinality() == 1) {
             enterGroup(routed + partitions.nextSetBit(0));
         } else {
-            spread = Optional.of(new GroupLeg.Spread(partitioner, partitions));
+            spread = Optional.of(new GroupLeg.Spread(routed, partitioner, partitions));
             enterGroup(routed + ThreadLocalRandom.current().nextInt(partitioner.count()));
         }
     }
 
     private void enterGroup(int number) {
         group = core.routes.group(number);
-        var lookup = registrations.map(all -> all.in(group));
+        // No call across partitions is numbered, and its group is chosen by chance.
+        var lookup = registrations.filter(all -> spread.isEmpty()).map(all -> all.in(group));
         if (lookup.isEmpty()) send(Optional.empty());
         else await(lookup.get(), deadlineNanos, this::registered, this::lookupFailed);
     }
