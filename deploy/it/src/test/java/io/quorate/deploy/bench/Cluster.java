@@ -21,7 +21,9 @@ final class Cluster implements AutoCloseable {
     /** The nodes of a cluster of the usual size. */
     static final List<Integer> ALL = List.of(0, 1, 2);
 
-    private static final Duration START_DEADLINE = Duration.ofMinutes(2);
+    /** A start may include the restore of a large backup. */
+    private static final Duration START_DEADLINE = Duration.ofMinutes(10);
+
     private static final Duration METRIC_DEADLINE = Duration.ofMinutes(10);
     private static final Duration METRIC_PAUSE_MAX = Duration.ofMillis(100);
 

@@ -49,9 +49,7 @@ final class LargePartitions extends Scenario {
             cluster.repeatUntilDone("keyspace create " + KEYSPACE + " --partitions 16");
             String load =
                     "bench load --pipeline --value-size %d --keys %d".formatted(value, keys * 1000);
-            print(
-                    "load: %s",
-                    cluster.kvctl(load + THERE).await().lines().findFirst().orElseThrow());
+            print("%s", cluster.kvctl(load + THERE).await().lines().findFirst().orElseThrow());
             printShares(cluster);
             exported = checksumOfExport(cluster);
             print("resident memory of the largest node: %d MiB", cluster.residentBytesMax() >> 20);
@@ -59,8 +57,10 @@ final class LargePartitions extends Scenario {
         }
         var flags = new ArrayList<>(PATIENT);
         flags.add("--restore-from=" + backup);
+        long begunNanos = System.nanoTime();
         try (Cluster restored = Cluster.ofKvd(Distribution.home(), directory(), NODES, flags)) {
             restored.repeatUntilDone("keyspace describe " + KEYSPACE);
+            print("restore: %.0f s", (System.nanoTime() - begunNanos) / 1e9);
             check(exported.equals(checksumOfExport(restored)), "the restored keys differ");
         }
     }

@@ -210,7 +210,7 @@ final class Tenants extends Scenario {
                             * IDLE_TENANTS
                             / ETCD_CLUSTERS;
             print(
-                    "%d idle tenants: %d MiB; as many etcd clusters: %d MiB; ratio %.2f",
+                    "%d idle tenants: %d MiB; as many etcd clusters: %d MiB; ratio %.3f",
                     IDLE_TENANTS, ofTenants >> 20, ofEtcds >> 20, (double) ofTenants / ofEtcds);
         } finally {
             etcds.forEach(Cluster::close);
