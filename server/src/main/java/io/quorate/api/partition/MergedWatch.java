@@ -33,6 +33,9 @@ final class MergedWatch {
     /** The partitions that have responded since all of them last had. */
     private final Set<GroupId> heard = new HashSet<>();
 
+    /** The partitions whose last response had events. The client may hold some of them back. */
+    private final Set<GroupId> hadEvents = new HashSet<>();
+
     MergedWatch(SplitCall<WatchResponse> call, PartitionedKeyspace keyspace, WatchRequest request) {
         this.call = call;
         this.keyspace = keyspace;
@@ -81,9 +84,11 @@ final class MergedWatch {
     /** A response without events says that the watch is current, so it needs all partitions. */
     private void pass(GroupId group, WatchResponse response) {
         through.put(group, response.getThrough());
+        boolean isMark = !hadEvents.remove(group) && response.getEventsCount() == 0;
+        if (response.getEventsCount() > 0) hadEvents.add(group);
         heard.add(group);
         if (heard.size() == through.size()) heard.clear();
-        else if (response.getEventsCount() == 0) return;
+        else if (isMark) return;
         WatchResponse.Builder next = response.toBuilder();
         next.getHeaderBuilder()
                 .setRevisions(keyspace.token(response.getHeader().getEpoch(), through));
