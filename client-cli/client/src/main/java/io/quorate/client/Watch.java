@@ -20,7 +20,10 @@ import java.util.function.Function;
 public final class Watch implements AutoCloseable {
 
     private sealed interface Signal {
-        record Update(BufferedWatch.Queued next) implements Signal {}
+        record Update(WatchUpdate update) implements Signal {}
+
+        /** An update across partitions, which comes with a token. */
+        record Merged(BufferedWatch.Queued next) implements Signal {}
 
         record End(KvException why) implements Signal {}
     }
@@ -28,13 +31,16 @@ public final class Watch implements AutoCloseable {
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final CountDownLatch hasBegun = new CountDownLatch(1);
     private final BufferedWatch watch =
-            new BufferedWatch(
-                    update -> add(new Signal.Update(update)), why -> add(new Signal.End(why)));
+            new BufferedWatch(next -> add(signalOf(next)), why -> add(new Signal.End(why)));
     private Optional<KvException> end = Optional.empty();
 
     Watch begin(Function<WatchCall.Sink, RoutedCall<WatchCall>> maker) {
         watch.begin(maker);
         return this;
+    }
+
+    private static Signal signalOf(BufferedWatch.Queued next) {
+        return next.token().isEmpty() ? new Signal.Update(next.update()) : new Signal.Merged(next);
     }
 
     private void add(Signal signal) {
@@ -81,7 +87,10 @@ public final class Watch implements AutoCloseable {
             end = Optional.of(ended.why());
             throw ended.why().thrownHere();
         }
-        WatchUpdate update = watch.show(((Signal.Update) signal).next());
+        WatchUpdate update =
+                signal instanceof Signal.Merged merged
+                        ? watch.show(merged.next())
+                        : ((Signal.Update) signal).update();
         watch.taken(update);
         return update;
     }
