@@ -16,8 +16,12 @@ import java.util.concurrent.TimeUnit;
 /** Clusters take turns under {@code kvctl bench put}, and then under {@code get}. */
 abstract class AlternatingComparison extends Scenario {
 
-    @Option(names = "--warmup", description = "Seconds before each measurement.")
-    int warmup = 180;
+    @Option(
+            names = "--warmup",
+            description =
+                    "Seconds before the puts are measured. The gets follow on warm nodes, and wait"
+                            + " a quarter of that. Raise it if compilers still take over 5 percent.")
+    int warmup = 600;
 
     @Option(names = "--seconds", description = "Seconds of each measurement; at least 10.")
     int seconds = 40;
@@ -46,12 +50,12 @@ abstract class AlternatingComparison extends Scenario {
     final void measure() throws IOException, InterruptedException {
         check(seconds >= 10, "--seconds must be at least 10");
         List<Contender> all = start();
-        compare(all, "put", "");
-        compare(all, "get", " --no-load");
+        compare(all, "put", "", warmup);
+        compare(all, "get", " --no-load", Math.ceilDiv(warmup, 4));
         check(failures.isEmpty(), "requests failed, so the figures say little: " + failures);
     }
 
-    private void compare(List<Contender> all, String kind, String flags)
+    private void compare(List<Contender> all, String kind, String flags, int warmup)
             throws IOException, InterruptedException {
         String words =
                 "bench %s%s -o json --warmup %d --seconds %d --clients %d --keys 10000"
@@ -81,12 +85,13 @@ abstract class AlternatingComparison extends Scenario {
             double requests = (to.atNanos() - from.atNanos()) / 1e9 * rate;
             print(
                     "%s, %s: %.0f a second; for each request %.1f µs in the client,"
-                            + " %.1f µs in the nodes",
+                            + " %.1f µs in the nodes, of which compilers %.0f percent",
                     kind,
                     all.get(i).name,
                     rate,
                     to.client().minus(from.client()).toNanos() / 1e3 / requests,
-                    to.nodes().minus(from.nodes()).toNanos() / 1e3 / requests);
+                    to.nodes().minus(from.nodes()).toNanos() / 1e3 / requests,
+                    to.compilerPercentSince(from));
         }
         for (int i = 1; i < all.size(); i++) {
             print(
