@@ -20,7 +20,7 @@ abstract class AlternatingComparison extends Scenario {
             names = "--warmup",
             description =
                     "Seconds before the puts are measured. The gets follow on warm nodes, and wait"
-                            + " a quarter of that. Raise it if compilers still take over 5 percent.")
+                            + " a quarter of that. Raise it if the compilers are still busy.")
     int warmup = 600;
 
     @Option(names = "--seconds", description = "Seconds of each measurement; at least 10.")
