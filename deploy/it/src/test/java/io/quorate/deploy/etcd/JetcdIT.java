@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.quorate.deploy.harness.EmbeddedNodes;
@@ -15,6 +14,7 @@ import io.quorate.deploy.harness.LocalCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +60,26 @@ class JetcdIT {
         return response.getEvents().stream()
                 .map(event -> event.getKeyValue().getModRevision())
                 .toList();
+    }
+
+    /**
+     * Watches all keys. jetcd resumes a watch after a member's death, except if it wrote to the
+     * dead connection first. gRPC then reports UNKNOWN, "channel closed", and the caller must
+     * resume.
+     */
+    private static void watch(Client client, long first, List<Long> revisions) {
+        long next = revisions.isEmpty() ? first : revisions.getLast() + 1;
+        var everything = WatchOption.builder().withRange(text("\0")).withRevision(next).build();
+        var _ =
+                client.getWatchClient()
+                        .watch(
+                                text("\0"),
+                                everything,
+                                response -> revisions.addAll(revisionsOf(response)),
+                                failure -> {
+                                    if (failure.getCause() instanceof ClosedChannelException)
+                                        watch(client, first, revisions);
+                                });
     }
 
     /** Each of these calls may be repeated. */
@@ -122,14 +142,7 @@ class JetcdIT {
                     done(() -> client.getKVClient().put(text("first"), text("v")))
                             .getHeader()
                             .getRevision();
-            var everything =
-                    WatchOption.builder().withRange(text("\0")).withRevision(first).build();
-            Watch.Watcher watcher =
-                    client.getWatchClient()
-                            .watch(
-                                    text("\0"),
-                                    everything,
-                                    response -> revisions.addAll(revisionsOf(response)));
+            watch(client, first, revisions);
             List<Future<Void>> contenders = new ArrayList<>();
             try {
                 for (int i = 0; i < 2; i++) {
@@ -161,7 +174,6 @@ class JetcdIT {
                             .getRevision();
             cluster.awaitLeader()
                     .await(DEADLINE, "has sent all events", () -> revisions.contains(last));
-            watcher.close();
             assertEquals(LongStream.rangeClosed(first, last).boxed().toList(), revisions);
         }
     }
