@@ -7,6 +7,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.quorate.auth.audit.AuditLog;
 import io.quorate.auth.limit.UserLimiter;
+import io.quorate.auth.oidc.OidcSettings;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.core.NodeId;
@@ -42,6 +43,8 @@ public final class AccessControl {
 
     public static final long TICK_MILLIS = 100;
 
+    private static final long TICKS_PER_MINUTE = 60_000 / TICK_MILLIS;
+
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
     public enum Port {
@@ -61,6 +64,8 @@ public final class AccessControl {
     }
 
     final CallListener calls;
+    private final Executor loop;
+    private final InstantSource clock;
     private final KnownRights rights;
     private final RightsSync sync;
     private final Tokens tokens;
@@ -77,6 +82,7 @@ public final class AccessControl {
     private final Set<OpenStream> streams = new LinkedHashSet<>();
     private Optional<EngineView> cluster = Optional.empty();
 
+    private volatile Optional<OidcTokens> oidc = Optional.empty();
     private Optional<AuditLog> audit = Optional.empty();
     private Optional<UserLimiter> limiter = Optional.empty();
     private volatile boolean areUsersOn;
@@ -107,7 +113,9 @@ public final class AccessControl {
         this.sync = new RightsSync(loop, firstGroup, System::nanoTime, staleMax);
         this.tokens = new Tokens(clusterId, loop, clock, System::nanoTime);
         this.passwords = new Passwords(loop, System::nanoTime, passwordRounds);
-        this.authenticator = new Authenticator(rights, sync, tokens);
+        this.authenticator = new Authenticator(rights, sync, tokens, clock);
+        this.loop = loop;
+        this.clock = clock;
     }
 
     /** Registers a consensus group's state, for use in authorizing calls. */
@@ -231,6 +239,9 @@ public final class AccessControl {
         areUsersOn = rights.first().isEnabled();
         if (isChanged) limiter.ifPresent(its -> its.retain(rights.first().users()::containsKey));
         if (isChanged) warnIfOpen();
+        oidc.ifPresent(OidcTokens::tick);
+        if (oidc.isPresent() && ticks % TICKS_PER_MINUTE == 0)
+            limiter.ifPresent(UserLimiter::forgetIdleExternalUsers);
         boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
         if (!isChanged && !isExpiryDue) return;
         for (OpenStream stream : List.copyOf(streams)) {
@@ -255,6 +266,17 @@ public final class AccessControl {
     /** Makes this node refuse anonymous callers. Call it before the first request is served. */
     public void requireUsers() {
         requiresUsers = true;
+    }
+
+    /** Accepts the tokens of an identity provider. Call it before the first request is served. */
+    public void trust(OidcSettings provider) {
+        oidc = Optional.of(new OidcTokens(provider, loop, clock, System::nanoTime));
+        authenticator.trust(oidc.get());
+    }
+
+    /** The wall clock by which credentials expire. */
+    public InstantSource clock() {
+        return clock;
     }
 
     boolean requiresUsers() {
@@ -311,5 +333,6 @@ public final class AccessControl {
     public void stop() {
         tokens.stop();
         passwords.stop();
+        oidc.ifPresent(OidcTokens::stop);
     }
 }

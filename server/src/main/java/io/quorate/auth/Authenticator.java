@@ -1,16 +1,21 @@
 package io.quorate.auth;
 
+import static java.util.function.Predicate.not;
+
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.AccessErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
+import io.quorate.core.access.StoredKey;
 import io.quorate.core.access.User;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.RequiredPermissions;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.wire.AuthorizationHeader;
 
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -21,22 +26,32 @@ import java.util.function.Consumer;
 /** Authenticates calls: maps a credential to a user. Runs on the event loop. */
 final class Authenticator {
 
+    private record KeyOfUser(Caller user, long expiresMillis) {}
+
     private final KnownRights known;
     private final RightsSync sync;
     private final Tokens tokens;
+    private final InstantSource clock;
+    private Optional<OidcTokens> oidc = Optional.empty();
 
     private Accounts indexed = Accounts.NONE;
     private boolean hasHomes;
     private final Map<String, User> byName = new HashMap<>();
-    private final Map<String, User> byApiKey = new HashMap<>();
+    private final Map<String, KeyOfUser> byApiKey = new HashMap<>();
 
     /** Caches verified API keys, to avoid a hash per call. Invalid keys cannot make it grow. */
     private final Map<String, Credential> usedApiKeys = new HashMap<>();
 
-    Authenticator(KnownRights known, RightsSync sync, Tokens tokens) {
+    Authenticator(KnownRights known, RightsSync sync, Tokens tokens, InstantSource clock) {
+        this.clock = clock;
         this.known = known;
         this.sync = sync;
         this.tokens = tokens;
+    }
+
+    /** Accepts the tokens of an identity provider. Call it before the first request. */
+    void trust(OidcTokens provider) {
+        oidc = Optional.of(provider);
     }
 
     /**
@@ -54,9 +69,18 @@ final class Authenticator {
             then.accept(ready.get());
             return;
         }
-        Optional<Tokens.Signed> token = tokens.parse(secret(header.orElseThrow()));
+        String secret = secret(header.orElseThrow());
+        Optional<Tokens.Signed> token = tokens.parse(secret);
         if (token.isPresent()) verify(token.get(), address, refused, then);
-        else then.accept(new Credential.Invalid());
+        else if (!isJwt(secret)) then.accept(new Credential.Invalid());
+        else if (known.clusterVersion() < ClusterVersion.WITH_SINGLE_SIGN_ON)
+            refused.accept(AccessErrors.needsUpgrade("single sign-on"));
+        else oidc.orElseThrow().verify(secret, address, refused, then);
+    }
+
+    /** No secret of the cluster's own has a dot. */
+    private boolean isJwt(String secret) {
+        return oidc.isPresent() && secret.indexOf('.') >= 0;
     }
 
     /**
@@ -66,6 +90,7 @@ final class Authenticator {
     Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
         if (header.isEmpty()) return Optional.of(certificate(remote));
         String secret = secret(header.get());
+        if (isJwt(secret)) return oidc.orElseThrow().verified(secret);
         return secret.startsWith(Secrets.API_KEY_PREFIX)
                 ? Optional.of(apiKey(secret))
                 : tokens.verified(secret);
@@ -122,8 +147,12 @@ final class Authenticator {
                             : Optional.empty();
             case Credential.ApiKey(String sha256) -> {
                 index();
-                yield Optional.ofNullable(byApiKey.get(sha256)).map(User::caller);
+                yield Optional.ofNullable(byApiKey.get(sha256))
+                        .filter(not(this::hasExpired))
+                        .map(KeyOfUser::user);
             }
+            case Credential.Jwt jwt ->
+                    hasExpired(jwt) ? Optional.empty() : Optional.of(jwt.caller());
             case Credential.Certificate(Optional<String> user, List<String> fingerprints) -> {
                 index();
                 boolean isRevoked =
@@ -134,6 +163,25 @@ final class Authenticator {
                 yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }
         };
+    }
+
+    /** Whether a credential has ended by time, or with the key that has signed it. */
+    boolean hasExpired(Credential credential) {
+        return switch (credential) {
+            case Credential.Token token -> tokens.hasExpired(token);
+            case Credential.Jwt jwt -> oidc.orElseThrow().hasExpired(jwt);
+            case Credential.ApiKey(String sha256) ->
+                    byApiKey.containsKey(sha256) && hasExpired(byApiKey.get(sha256));
+            case Credential.None _,
+                    Credential.Invalid _,
+                    Credential.Certificate _,
+                    Credential.Forwarded _ ->
+                    false;
+        };
+    }
+
+    private boolean hasExpired(KeyOfUser key) {
+        return key.expiresMillis() != StoredKey.NEVER && clock.millis() >= key.expiresMillis();
     }
 
     /**
@@ -149,7 +197,7 @@ final class Authenticator {
 
     /** The user whom a credential names, even if it was signed out since. */
     Optional<User> user(Credential credential) {
-        return caller(credential).map(its -> known.first().users().get(its.user()));
+        return caller(credential).flatMap(known.first()::user);
     }
 
     boolean hasHomes() {
@@ -167,8 +215,12 @@ final class Authenticator {
         usedApiKeys.clear();
         for (User user : indexed.users().values()) {
             byName.put(user.name(), user);
-            for (Bytes key : user.apiKeys().values())
-                byApiKey.put(Credential.ApiKey.of(key).sha256(), user);
+            for (Bytes stored : user.apiKeys().values()) {
+                StoredKey key = StoredKey.decode(stored);
+                byApiKey.put(
+                        Credential.ApiKey.of(key.sha256()).sha256(),
+                        new KeyOfUser(user.caller(), key.expiresMillis()));
+            }
         }
     }
 }

@@ -163,7 +163,7 @@ public final class CallAuthorizer {
     }
 
     public boolean hasExpired() {
-        return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
+        return node.authenticator.hasExpired(credential);
     }
 
     /**
@@ -187,7 +187,7 @@ public final class CallAuthorizer {
 
     /** The caller's user name, if known. A deleted user appears as its number. */
     Optional<String> userName() {
-        if (isIdentified) return permit.caller().map(Caller::user).map(this::nameOf);
+        if (isIdentified) return permit.caller().map(this::nameOf);
         boolean isByCertificate =
                 policy == AccessPolicy.ACCESS_FIRST_USER
                         || (policy != AccessPolicy.ACCESS_OPEN && !areUsersOn());
@@ -200,9 +200,8 @@ public final class CallAuthorizer {
         return isOfNode ? remote.node().orElseGet(remote::ipAddress) : "";
     }
 
-    private String nameOf(long number) {
-        User user = accounts().users().get(number);
-        return user == null ? "#" + number : user.name();
+    private String nameOf(Caller caller) {
+        return accounts().user(caller).map(User::name).orElseGet(() -> "#" + caller.user());
     }
 
     /** Applies the rate limit on changes to the caller's own account. Returns any refusal. */

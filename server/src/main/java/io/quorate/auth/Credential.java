@@ -60,6 +60,13 @@ sealed interface Credential {
         }
     }
 
+    /**
+     * A verified token of the identity provider.
+     *
+     * @param keyThumbprint names the provider's key that has signed it
+     */
+    record Jwt(Caller caller, long expiresMillis, String keyThumbprint) implements Credential {}
+
     /** The identity of a forwarded call's caller, as stated by the forwarding member. */
     record Forwarded(Caller caller) implements Credential {}
 }

@@ -98,6 +98,7 @@ record NodeNetwork(
                         InstantSource.system(),
                         calls);
         if (config.users().areRequired()) access.requireUsers();
+        config.users().oidc().ifPresent(access::trust);
         access.rights().follow(reconciler.placement().reports());
         var groups =
                 new LocalGroups(

@@ -5,6 +5,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountRefusal;
+import io.quorate.core.command.ClusterVersion;
 
 /**
  * Translates authentication and authorization failures to gRPC statuses. No status reveals whether
@@ -60,6 +61,20 @@ public final class AccessErrors {
     public static StatusRuntimeException tooMany(String what, long retryAfterMs) {
         return ApiError.OVERLOADED.exception(
                 "too many " + what + "; not done", detail -> detail.setRetryAfterMs(retryAfterMs));
+    }
+
+    /** The error for a token whose key this member cannot fetch from the identity provider. */
+    public static StatusRuntimeException providerKeyUnknown(long retryAfterMs) {
+        return GrpcErrors.status(
+                Code.UNAVAILABLE,
+                "this member cannot fetch the token's key from the identity provider now; not done",
+                ApiError.OVERLOADED.detail().setRetryAfterMs(retryAfterMs));
+    }
+
+    public static StatusRuntimeException needsUpgrade(String feature) {
+        return GrpcErrors.unsupported(
+                ClusterVersion.neededFor(feature, ClusterVersion.WITH_SINGLE_SIGN_ON)
+                        + "; not done");
     }
 
     public static StatusRuntimeException usersRequired() {

@@ -61,6 +61,7 @@ final class ArchitectureRules {
         "call.memory..",
         "auth.audit..",
         "auth.limit..",
+        "auth.oidc..",
         "auth",
         "api.forward..",
         "api",

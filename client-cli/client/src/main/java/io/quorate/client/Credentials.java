@@ -1,15 +1,17 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.call.TokenFile;
 import io.quorate.client.internal.net.ClientSettings.Login;
 import io.quorate.wire.SecretFile;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How a client proves who its user is: by a password or by an API key. A client with a user's
- * certificate needs neither. Immutable. No message and no {@code toString} shows the secret.
+ * How a client proves who its user is: by a password, an API key or a token. A client with a user's
+ * certificate needs none. Immutable. No message and no {@code toString} shows the secret.
  */
 public final class Credentials {
 
@@ -22,7 +24,16 @@ public final class Credentials {
     final Login login;
 
     private Credentials(Optional<String> user, String secret) {
-        this.login = new Login(user, secret);
+        this.login = new Login(user, secret, Optional.empty());
+    }
+
+    /** A pipe can be read only once. */
+    private Credentials(Path tokenFile) {
+        this.login =
+                new Login(
+                        Optional.empty(),
+                        TokenFile.read(tokenFile),
+                        Optional.of(tokenFile).filter(Files::isRegularFile));
     }
 
     /**
@@ -62,6 +73,16 @@ public final class Credentials {
      */
     public static Credentials apiKeyFile(Path file) {
         return apiKey(file + ": ", read(file).strip());
+    }
+
+    /**
+     * The token of an identity provider, or an API key, in a file. The file is read now, and again
+     * when the client uses it after a second. While it cannot be read, the last token stays in use.
+     *
+     * @throws IllegalArgumentException if the file cannot be read now, or holds no token
+     */
+    public static Credentials tokenFile(Path file) {
+        return new Credentials(file);
     }
 
     private static Credentials apiKey(String source, String key) {

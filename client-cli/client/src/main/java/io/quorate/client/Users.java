@@ -12,6 +12,8 @@ import io.quorate.v1.UserRequest;
 import io.quorate.v1.UserRoleRequest;
 import io.quorate.v1.UsersGrpc;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +36,17 @@ public final class Users {
     public record Listing(Header header, List<User> users, List<String> revokedCertificates)
             implements CallResult {}
 
-    /** All users, and the home keyspaces by their users' names. A deleted one is the empty text. */
-    public record Homes(Listing listing, Map<String, String> byUser) implements CallResult {
+    /**
+     * All users, with more about each, by its name.
+     *
+     * @param homes the home keyspaces. A deleted one is the empty text
+     * @param keyExpiries when API keys expire, by their names
+     */
+    public record Details(
+            Listing listing,
+            Map<String, String> homes,
+            Map<String, Map<String, Instant>> keyExpiries)
+            implements CallResult {
         @Override
         public Header header() {
             return listing.header();
@@ -127,18 +138,27 @@ public final class Users {
         return calls.change(UsersGrpc.getSetHomeMethod(), request.build());
     }
 
-    /** Like {@link #list}, with the homes of the users that have one. */
-    public Homes homes() {
+    /** Like {@link #list}, with the users' homes and the expiries of their keys. */
+    public Details details() {
         return calls.read(
-                UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance(), Users::homes);
+                UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance(), Users::details);
     }
 
-    private static Homes homes(ListUsersResponse response) {
-        var byUser = new TreeMap<String, String>();
+    private static Details details(ListUsersResponse response) {
+        var homes = new TreeMap<String, String>();
+        var expiries = new TreeMap<String, Map<String, Instant>>();
         for (UserDescription user : response.getUsersList()) {
-            if (user.hasHome()) byUser.put(user.getName(), user.getHome());
+            if (user.hasHome()) homes.put(user.getName(), user.getHome());
+            var ofUser = new TreeMap<String, Instant>();
+            user.getKeyExpiresMsMap()
+                    .forEach((key, ms) -> ofUser.put(key, Instant.ofEpochMilli(ms)));
+            if (!ofUser.isEmpty())
+                expiries.put(user.getName(), Collections.unmodifiableMap(ofUser));
         }
-        return new Homes(listing(response), Collections.unmodifiableMap(byUser));
+        return new Details(
+                listing(response),
+                Collections.unmodifiableMap(homes),
+                Collections.unmodifiableMap(expiries));
     }
 
     /**
@@ -152,6 +172,32 @@ public final class Users {
                 UsersGrpc.getCreateKeyMethod(),
                 key(name, keyName),
                 response -> new NewKey(AccountsCalls.result(response), response.getApiKey()));
+    }
+
+    /**
+     * Makes an API key that expires. An expired key stays in the list until it is deleted.
+     *
+     * @param lifetime 1 ms to 100 years
+     */
+    public NewKey createKey(String name, String keyName, Duration lifetime) {
+        if (lifetime.toMillis() < 1)
+            throw new IllegalArgumentException("a key's lifetime is at least 1 ms");
+        var request = key(name, keyName).toBuilder().setTtlMs(lifetime.toMillis()).build();
+        NewKey key =
+                calls.change(
+                        UsersGrpc.getCreateKeyMethod(),
+                        request,
+                        response ->
+                                new NewKey(
+                                        AccountsCalls.result(response),
+                                        response.getApiKeyExpiresMs() == 0
+                                                ? ""
+                                                : response.getApiKey()));
+        if (!key.secret().isEmpty()) return key;
+        throw KvException.invalid(
+                "the leader is too old for keys that expire. It has made the key '"
+                        + keyName
+                        + "', whose secret is dropped: delete it");
     }
 
     /** Deletes an API key. Also invalidates the user's auth tokens and ends the user's streams. */

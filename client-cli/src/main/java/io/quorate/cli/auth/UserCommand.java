@@ -14,8 +14,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 @Command(
         name = "user",
@@ -108,10 +111,10 @@ public final class UserCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            Users.Homes listed = client.users().homes();
+            Users.Details listed = client.users().details();
             Users.Listing all = listed.listing();
-            Map<String, String> homes = listed.byUser();
-            if (wantsJson()) return printJson(json -> fields(json, all, homes));
+            Map<String, String> homes = listed.homes();
+            if (wantsJson()) return printJson(json -> fields(json, listed));
             var table = new Table("USER", "ROLES", "PASSWORD", "KEYS");
             for (Users.User user : all.users()) {
                 String hasPassword = user.hasPassword() ? "yes" : "no";
@@ -125,22 +128,44 @@ public final class UserCommand extends CommandGroup {
                                 : "the home " + home.getValue();
                 streams().line(home.getKey() + " has " + name);
             }
+            for (var user : listed.keyExpiries().entrySet()) {
+                for (var key : user.getValue().entrySet()) {
+                    String verb = key.getValue().isAfter(Instant.now()) ? "expires" : "has expired";
+                    streams()
+                            .line(
+                                    "the key %s of %s %s at %s"
+                                            .formatted(
+                                                    key.getKey(),
+                                                    user.getKey(),
+                                                    verb,
+                                                    key.getValue()));
+                }
+            }
             for (String fingerprint : all.revokedCertificates()) {
                 streams().line("revoked certificate " + fingerprint);
             }
             return ExitCode.DONE;
         }
 
-        private static void fields(Json json, Users.Listing all, Map<String, String> homes) {
+        private static void fields(Json json, Users.Details listed) {
+            Users.Listing all = listed.listing();
             json.header(all.header())
-                    .objects("users", all.users(), user -> fields(json, user, homes));
+                    .objects("users", all.users(), user -> fields(json, user, listed));
             json.field("revoked_certificates", all.revokedCertificates());
         }
 
-        private static void fields(Json json, Users.User user, Map<String, String> homes) {
+        private static void fields(Json json, Users.User user, Users.Details listed) {
+            Map<String, String> homes = listed.homes();
             json.field("name", user.name()).field("roles", user.roles());
             json.field("has_password", user.hasPassword()).field("keys", user.keyNames());
             if (homes.containsKey(user.name())) json.field("home", homes.get(user.name()));
+            if (!listed.keyExpiries().containsKey(user.name())) return;
+            json.objects(
+                    "key_expiries",
+                    List.copyOf(listed.keyExpiries().get(user.name()).entrySet()),
+                    key ->
+                            json.field("key", key.getKey())
+                                    .field("expires", key.getValue().toString()));
         }
 
         private static String cell(List<String> names) {
@@ -260,9 +285,20 @@ public final class UserCommand extends CommandGroup {
             })
     static final class CreateKey extends OfKey {
 
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                description = "Let the key expire after this time, such as 720h. Default: never")
+        private Optional<Duration> ttl;
+
         @Override
         protected int run(KvClient client) throws IOException {
-            Users.NewKey key = client.users().createKey(user, name);
+            if (ttl.filter(its -> its.toMillis() < 1).isPresent())
+                throw usageError("--ttl must be at least 1ms");
+            Users.NewKey key =
+                    ttl.isPresent()
+                            ? client.users().createKey(user, name, ttl.get())
+                            : client.users().createKey(user, name);
             return report(key.change(), key.secret(), json -> json.field("api_key", key.secret()));
         }
     }

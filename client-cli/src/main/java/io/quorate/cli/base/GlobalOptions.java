@@ -113,7 +113,7 @@ public final class GlobalOptions {
             names = "--key-file",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "Be the user whose API key is in this file.")
+            description = "Be the user whose API key or JWT is in this file.")
     private Optional<Path> keyFile;
 
     /** The effective user, password file and key file, merged from all sources by precedence. */

@@ -72,7 +72,7 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
                 throw new IllegalArgumentException("give either --user or --key-file");
             }
             SecretFiles.checkIsPrivate(keyFile.get());
-            return keyFile.map(Credentials::apiKeyFile);
+            return keyFile.map(Credentials::tokenFile);
         }
         if (user.isEmpty() && passwordFile.isPresent()) {
             throw new IllegalArgumentException("--password-file needs --user");

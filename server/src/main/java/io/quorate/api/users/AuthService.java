@@ -127,7 +127,7 @@ public final class AuthService implements AuthGrpc.AsyncService {
         Accounts accounts = access.rights().first();
         var response = AuthStatusResponse.newBuilder().setHeader(header.get());
         caller.filter(_ -> accounts.isEnabled())
-                .map(its -> accounts.users().get(its.user()))
+                .flatMap(accounts::user)
                 .ifPresent(user -> response.setUser(user.name()).addAllRoles(user.roles()));
         return response.setEnabled(accounts.isEnabled()).build();
     }

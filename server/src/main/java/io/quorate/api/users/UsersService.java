@@ -3,12 +3,14 @@ package io.quorate.api.users;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Permit;
 import io.quorate.auth.Secrets;
+import io.quorate.call.AccessErrors;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.access.StoredKey;
 import io.quorate.core.access.User;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspace;
@@ -29,10 +31,13 @@ import io.quorate.v1.UserRequest;
 import io.quorate.v1.UserRoleRequest;
 import io.quorate.v1.UsersGrpc;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.function.Function;
 
 public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncService {
+
+    private static final Duration KEY_LIFETIME_MAX = Duration.ofDays(36_525);
 
     @Override
     public void add(AddUserRequest request, StreamObserver<AccountsResponse> call) {
@@ -98,11 +103,21 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
     @Override
     public void createKey(ApiKeyRequest request, StreamObserver<AccountsResponse> call) {
         String secret = Secrets.newApiKey();
+        var key = new StoredKey(Secrets.hashApiKey(secret), expiryMillis(request.getTtlMs()));
         var change =
-                new AccountChange.AddKey(
-                        request.getName(), request.getKeyName(), Secrets.hashApiKey(secret));
-        changes.submit(
-                Permit.ofCall(), change, AccountsResponse.newBuilder().setApiKey(secret), call);
+                new AccountChange.AddKey(request.getName(), request.getKeyName(), key.encode());
+        var response = AccountsResponse.newBuilder().setApiKey(secret);
+        if (request.getTtlMs() != 0) response.setApiKeyExpiresMs(key.expiresMillis());
+        changes.submit(Permit.ofCall(), change, response, call);
+    }
+
+    private long expiryMillis(long ttlMs) {
+        if (ttlMs == 0) return StoredKey.NEVER;
+        if (ttlMs < 0 || ttlMs > KEY_LIFETIME_MAX.toMillis())
+            throw GrpcErrors.invalid("an API key lasts at most 100 years, or for ever");
+        if (changes.access().rights().clusterVersion() < ClusterVersion.WITH_SINGLE_SIGN_ON)
+            throw AccessErrors.needsUpgrade("an API key that expires");
+        return changes.access().clock().millis() + ttlMs;
     }
 
     @Override
@@ -139,6 +154,13 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
         var described = UserDescription.newBuilder();
         if (user.hasHome())
             described.setHome(state.keyspaces().live(user.home()).map(Keyspace::name).orElse(""));
+        user.apiKeys()
+                .forEach(
+                        (name, stored) -> {
+                            long expires = StoredKey.decode(stored).expiresMillis();
+                            if (expires != StoredKey.NEVER)
+                                described.putKeyExpiresMs(name, expires);
+                        });
         return described
                 .setName(user.name())
                 .addAllRoles(user.roles())

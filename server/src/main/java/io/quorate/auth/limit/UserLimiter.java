@@ -5,11 +5,13 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.call.memory.CallMemory;
+import io.quorate.core.access.Caller;
 import io.quorate.transport.ConnectionTracker;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -18,6 +20,8 @@ import java.util.function.LongSupplier;
  * member that received it. Runs on the event loop.
  */
 public final class UserLimiter {
+
+    private static final long EXTERNAL_IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final UserLimits limits;
     private final CallMemory memory;
@@ -52,7 +56,17 @@ public final class UserLimiter {
 
     /** Forgets the users that were deleted. */
     public void retain(LongPredicate exists) {
-        users.keySet().removeIf(user -> !exists.test(user));
+        users.keySet().removeIf(user -> !Caller.isExternal(user) && !exists.test(user));
+    }
+
+    /** Nothing deletes an external user, so the limiter forgets one that is idle. */
+    public void forgetIdleExternalUsers() {
+        long since = nowNanos() - EXTERNAL_IDLE_NANOS;
+        users.entrySet()
+                .removeIf(
+                        its ->
+                                Caller.isExternal(its.getKey())
+                                        && its.getValue().isIdleSince(since));
     }
 
     long nowNanos() {

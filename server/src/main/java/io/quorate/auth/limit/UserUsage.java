@@ -25,6 +25,7 @@ final class UserUsage {
     private final Rate renewals;
     private final Rate bytes;
     private final Set<InetSocketAddress> connections = new HashSet<>();
+    private long chargedNanos;
     private long watches;
     private long requestBytes;
     private long responseBytes;
@@ -32,6 +33,7 @@ final class UserUsage {
     /** Both budgets are node-wide, in bytes. {@code limits} sets this user's percentage. */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
+        this.chargedNanos = nowNanos;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();
         this.responseBytesMax = responseBudget / 100 * limits.memoryPercent();
         this.requests = new Rate(limits.requestsPerSecond(), nowNanos);
@@ -84,6 +86,13 @@ final class UserUsage {
 
     void chargeBytes(long count, long nowNanos) {
         bytes.take(count, nowNanos);
+        chargedNanos = nowNanos;
+    }
+
+    synchronized boolean isIdleSince(long nanos) {
+        return chargedNanos - nanos < 0
+                && connections.isEmpty()
+                && watches + requestBytes + responseBytes == 0;
     }
 
     /** Adds a connection if it is new and the user has a connection limit. True if it was added. */

@@ -2,6 +2,7 @@ package io.quorate.boot.config;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.auth.oidc.OidcSettings;
 import io.quorate.replica.history.HistoryRetention;
 
 import java.time.Duration;
@@ -95,6 +96,12 @@ final class EffectiveConfig {
             case PASSWORD_ROUNDS -> config.users().passwordRounds();
             case METRICS_OPEN -> config.users().areMetricsOpen();
             case AUDIT -> config.users().audit();
+            case OIDC_ISSUER -> config.users().oidc().map(OidcSettings::issuer);
+            case OIDC_AUDIENCE -> config.users().oidc().map(OidcSettings::audience);
+            case OIDC_ROLES -> config.users().oidc().map(OidcSettings::roles);
+            case OIDC_USER_CLAIM -> config.users().oidc().map(OidcSettings::userClaim);
+            case OIDC_CA -> config.users().oidc().flatMap(OidcSettings::ca);
+            case OIDC_TOKEN_FILE -> config.users().oidc().flatMap(OidcSettings::tokenFile);
             case RESET_ROOT -> config.users().resetRoot();
             case USER_REQUEST_RATE -> limit(limits.requestsPerSecond(), Long::toString);
             case USER_BYTE_RATE -> limit(limits.bytesPerSecond(), Quantities::format);

@@ -3,6 +3,7 @@ package io.quorate.boot.config;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.auth.limit.UserLimits;
+import io.quorate.auth.oidc.OidcSettings;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
@@ -212,6 +213,7 @@ public record KvdConfig(
             int passwordRounds,
             boolean areMetricsOpen,
             Optional<Path> audit,
+            Optional<OidcSettings> oidc,
             Optional<Path> resetRoot,
             UserLimits limits) {}
 

@@ -200,6 +200,26 @@ enum Setting {
             "FILE",
             "Append a line of JSON to this file for each call: who has asked for what, and the"
                     + " outcome. Default: none."),
+    OIDC_ISSUER(
+            Group.USERS,
+            "URL",
+            "Accept the JWTs of this OpenID Connect provider, such as Kubernetes. It needs"
+                    + " --oidc-audience and --oidc-roles. Default: none."),
+    OIDC_AUDIENCE(Group.USERS, "TEXT", "The audience that each JWT must name."),
+    OIDC_ROLES(
+            Group.USERS,
+            "ROLE:CLAIM=VALUE,...",
+            "Give a role to each JWT whose claim has the value, such as ops:groups=admins."
+                    + " A final * matches any rest."),
+    OIDC_USER_CLAIM(Group.USERS, "CLAIM", "sub", "The claim that names the user of a JWT."),
+    OIDC_CA(
+            Group.USERS,
+            "FILE",
+            "The CAs of the provider's certificate, in PEM. Default: the public CAs."),
+    OIDC_TOKEN_FILE(
+            Group.USERS,
+            "FILE",
+            "A bearer token with which to fetch the provider's keys. Default: none."),
     RESET_ROOT(
             Group.USERS,
             "FILE",

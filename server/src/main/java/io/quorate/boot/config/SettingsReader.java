@@ -7,6 +7,7 @@ import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.adapter.tls.TlsSettings.CertNames;
 import io.quorate.adapter.tls.TlsSettings.ClientCerts;
 import io.quorate.auth.limit.UserLimits;
+import io.quorate.auth.oidc.OidcSettings;
 import io.quorate.boot.config.SettingParsers.Parser;
 import io.quorate.core.NodeId;
 import io.quorate.wire.Address;
@@ -197,8 +198,27 @@ final class SettingsReader {
                 value(Setting.PASSWORD_ROUNDS, SettingParsers::passwordRounds),
                 value(Setting.METRICS_OPEN, SettingParsers::isOn),
                 read(Setting.AUDIT, SettingParsers::file),
+                readOidc(),
                 read(Setting.RESET_ROOT, SettingParsers::file),
                 readUserLimits());
+    }
+
+    private Optional<OidcSettings> readOidc() {
+        var needed = List.of(Setting.OIDC_ISSUER, Setting.OIDC_AUDIENCE, Setting.OIDC_ROLES);
+        var missing = needed.stream().filter(its -> !given.containsKey(its)).toList();
+        given.keySet().stream()
+                .filter(its -> its.key().startsWith("oidc-") && !missing.isEmpty())
+                .findFirst()
+                .ifPresent(its -> addProblem(its, "needs --" + missing.getFirst().key()));
+        var issuer = read(Setting.OIDC_ISSUER, OidcParsers::issuer);
+        var audience = read(Setting.OIDC_AUDIENCE, text -> text);
+        var roles = read(Setting.OIDC_ROLES, OidcParsers::roles);
+        String userClaim = value(Setting.OIDC_USER_CLAIM, text -> text);
+        var ca = read(Setting.OIDC_CA, OidcParsers::readableFile);
+        var token = read(Setting.OIDC_TOKEN_FILE, OidcParsers::readableFile);
+        if (issuer.isEmpty() || audience.isEmpty() || roles.isEmpty()) return Optional.empty();
+        return Optional.of(
+                new OidcSettings(issuer.get(), audience.get(), userClaim, roles.get(), ca, token));
     }
 
     private UserLimits readUserLimits() {

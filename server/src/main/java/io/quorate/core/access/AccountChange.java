@@ -35,7 +35,8 @@ public sealed interface AccountChange {
     /** Sets or clears a user's home. Setting one adds the user if it is missing. */
     record SetHome(String user, int keyspace) implements AccountChange {}
 
-    record AddKey(String user, String key, Bytes sha256) implements AccountChange {}
+    /** Adds an API key, as {@link StoredKey} encodes it. */
+    record AddKey(String user, String key, Bytes stored) implements AccountChange {}
 
     record DeleteKey(String user, String key) implements AccountChange {}
 

@@ -76,7 +76,7 @@ public final class AccountCodec {
                 .text(user.name())
                 .varint(user.generation())
                 .text(user.passwordHash());
-        to.map(user.apiKeys(), (name, sha256) -> to.text(name).sized(sha256));
+        to.map(user.apiKeys(), (name, stored) -> to.text(name).sized(stored));
         to.list(user.roles(), to::text);
     }
 
@@ -128,8 +128,8 @@ public final class AccountCodec {
                     to.unsignedByte(REVOKE_ROLE).text(user).text(role);
             case AccountChange.SetHome(String user, int keyspace) ->
                     to.unsignedByte(SET_HOME).text(user).varint(keyspace);
-            case AccountChange.AddKey(String user, String key, Bytes sha256) ->
-                    to.unsignedByte(ADD_KEY).text(user).text(key).sized(sha256);
+            case AccountChange.AddKey(String user, String key, Bytes stored) ->
+                    to.unsignedByte(ADD_KEY).text(user).text(key).sized(stored);
             case AccountChange.DeleteKey(String user, String key) ->
                     to.unsignedByte(DELETE_KEY).text(user).text(key);
             case AccountChange.RevokeCertificate(String fingerprint) ->

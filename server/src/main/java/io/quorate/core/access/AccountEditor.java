@@ -216,7 +216,7 @@ public final class AccountEditor {
     private Optional<AccountRefusal> addKey(User user, AccountChange.AddKey add) {
         return user.apiKeys().containsKey(add.key())
                 ? exists(keyName(user, add.key()))
-                : put(user.withKeys(its -> its.put(add.key(), add.sha256())));
+                : put(user.withKeys(its -> its.put(add.key(), add.stored())));
     }
 
     private Optional<AccountRefusal> deleteKey(User user, String key) {

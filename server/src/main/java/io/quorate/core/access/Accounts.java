@@ -48,12 +48,21 @@ public record Accounts(
                 : Access.UNAUTHENTICATED;
     }
 
+    /**
+     * A caller's user; empty if it is deleted. An external user may name roles that are missing.
+     */
+    public Optional<User> user(Caller caller) {
+        return caller.isExternal()
+                ? Optional.of(User.external(caller))
+                : Optional.ofNullable(users.get(caller.user()));
+    }
+
     /** A caller's permissions; empty if its user is deleted or its credential is revoked. */
     public Optional<Privileges> privileges(Caller caller) {
-        User user = users.get(caller.user());
+        User user = user(caller).orElse(null);
         if (user == null || user.generation() != caller.generation()) return Optional.empty();
         List<List<Grant>> grants = new ArrayList<>(user.roles().size());
-        for (String role : user.roles()) grants.add(roles.get(role));
+        for (String role : user.roles()) grants.add(roles.getOrDefault(role, List.of()));
         if (user.hasHome()) grants.add(Grant.ofOwner(user.home()));
         return Optional.of(new Privileges(user, grants));
     }

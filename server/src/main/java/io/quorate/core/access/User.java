@@ -2,6 +2,7 @@ package io.quorate.core.access;
 
 import io.quorate.core.Bytes;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * @param generation grows when a credential is revoked, which invalidates tokens and closes open
  *     streams
  * @param passwordHash includes the name of its algorithm; empty if there is no password
- * @param apiKeys the SHA-256 of each key's secret, by the key's name
+ * @param apiKeys each key as {@link StoredKey} encodes it, by the key's name
  * @param home the number of the keyspace that the user owns, and that its calls mean if they name
  *     none; {@link #NO_HOME} if there is none
  */
@@ -32,13 +33,24 @@ public record User(
     public static final String ROOT = "root";
     public static final String ANONYMOUS = "anonymous";
 
+    private static final String EXTERNAL_PREFIX = "oidc:";
+
     static User named(long number, String name) {
         return new User(number, name, 0, "", new TreeMap<>(), new TreeSet<>(), NO_HOME);
     }
 
+    /** An external user, as its token describes it. No other user's name has a colon. */
+    static User external(Caller caller) {
+        return named(caller.user(), EXTERNAL_PREFIX + caller.name())
+                .withRoles(roles -> roles.addAll(caller.roles()));
+    }
+
     /** This user as a caller that has just authenticated. */
     public Caller caller() {
-        return new Caller(number, generation);
+        return Caller.isExternal(number)
+                ? Caller.external(
+                        number, name.substring(EXTERNAL_PREFIX.length()), List.copyOf(roles))
+                : new Caller(number, generation);
     }
 
     User signedOut() {

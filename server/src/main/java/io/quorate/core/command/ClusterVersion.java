@@ -81,6 +81,9 @@ public final class ClusterVersion {
     /** The version that added keyspaces over several groups. */
     public static final int WITH_PARTITIONS = 9;
 
+    /** The version that added external users, and API keys that expire. */
+    public static final int WITH_SINGLE_SIGN_ON = 9;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_RESERVES;
 

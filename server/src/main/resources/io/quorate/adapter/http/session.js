@@ -29,7 +29,7 @@ export async function request(path, options) {
 
 async function secretOfForm() {
   const key = byId("api-key").value.trim();
-  if (!/^[\w-]*$/.test(key)) throw new Error("This is not an API key.");
+  if (!/^[\w.-]*$/.test(key)) throw new Error("This is not an API key.");
   if (key) return key;
   const body = new URLSearchParams({user: byId("user").value.trim(), password: byId("password").value});
   const answer = await fetch("/console/sign-in", {method: "POST", body});

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.auth.oidc.RoleRule;
 import io.quorate.boot.config.KvdConfig.LogLevel;
 import io.quorate.core.NodeId;
 import io.quorate.replica.history.HistoryRetention;
@@ -69,6 +70,22 @@ class KvdCommandLineTest {
         assertRefused("--etcd-listen a=127.0.0.2:7101", "the port of --client-listen");
         assertRefused("--etcd-listen a=127.0.0.1:7111,b=127.0.0.2:7111", "port 7111 twice");
         assertRefused("--etcd-listen a=127.0.0.1:7111,a=127.0.0.1:7112", "names a twice");
+    }
+
+    @Test
+    void singleSignOnNeedsASafeIssuerAnAudienceAndRoles() {
+        String issuer = "--oidc-issuer https://login.example.com";
+        String rules = "--oidc-audience kv --oidc-roles ops:a:groups=x=1,web:sub=system:*";
+        assertEquals(
+                List.of(
+                        new RoleRule("ops", "a:groups", "x=1"),
+                        new RoleRule("web", "sub", "system:*")),
+                run(issuer + " " + rules).users().oidc().orElseThrow().roles());
+        assertRefused(issuer, "needs --oidc-audience");
+        assertRefused(rules, "needs --oidc-issuer");
+        assertRefused("--oidc-issuer http://login.example.com " + rules, "with https");
+        assertRefused(issuer + " --oidc-audience kv --oidc-roles ops", "is not ROLE:CLAIM=VALUE");
+        assertRefused(issuer + " " + rules + " --oidc-ca missing", "is no file");
     }
 
     /** The cluster keeps its id, which was made from the first addresses. */

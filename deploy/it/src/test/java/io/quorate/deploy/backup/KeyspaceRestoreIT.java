@@ -152,7 +152,7 @@ class KeyspaceRestoreIT {
                 var words = new ArrayList<>(List.of(restore));
                 words.addAll(List.of("--user", "root", "--password-file", password.toString()));
                 cluster.kvctl(0, words.toArray(String[]::new));
-                assertEquals(Map.of("ada", "owned"), root.users().homes().byUser());
+                assertEquals(Map.of("ada", "owned"), root.users().details().homes());
 
                 cluster.kvctl(
                         0,

@@ -18,7 +18,7 @@ import java.util.Optional;
  * The wall clock of one member, which libfaketime makes it read wrong, by an offset that changes
  * while it runs. Its monotonic clock stays true: that one does not jump on any machine.
  */
-final class WallClock {
+public final class WallClock {
 
     /** The directory of the library, of a machine that has it. */
     private static final Optional<Path> LIBRARY = library();
@@ -49,7 +49,7 @@ final class WallClock {
     }
 
     /** The clock of one member of a round's cluster, where clocks can be made wrong. */
-    static Optional<WallClock> ofMember(String round, int number) {
+    public static Optional<WallClock> ofMember(String round, int number) {
         if (!isFakeable()) return Optional.empty();
         Path directory = Distribution.freshDirectory(round + "-clock-" + number);
         List<String> offsets = TestCertificates.isOn() ? USUAL_WITH_TLS : USUAL;
@@ -57,7 +57,7 @@ final class WallClock {
     }
 
     /** Whether clocks can be made wrong on this machine. */
-    static boolean isFakeable() {
+    public static boolean isFakeable() {
         return LIBRARY.isPresent();
     }
 
@@ -92,7 +92,7 @@ final class WallClock {
     }
 
     /** What a process of this machine must have in its environment. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return environment(LIBRARY.orElseThrow().toString(), directory.toString());
     }
 
@@ -120,7 +120,7 @@ final class WallClock {
     }
 
     /** Whole at every moment, since it may be read at any. */
-    void set(String offset) {
+    public void set(String offset) {
         try {
             Path next = directory.resolve("next");
             Files.writeString(next, offset + "\n");

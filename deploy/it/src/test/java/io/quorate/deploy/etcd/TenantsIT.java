@@ -301,7 +301,7 @@ class TenantsIT {
                         .reason());
         root.users().setHome("ann", "shop");
         root.users().setPassword("ann", "hers");
-        assertEquals(Map.of("ann", "shop"), root.users().homes().byUser());
+        assertEquals(Map.of("ann", "shop"), root.users().details().homes());
         assertEquals(
                 Reason.INVALID,
                 assertThrows(KvException.class, () -> root.auth().disable()).reason());
@@ -357,7 +357,7 @@ class TenantsIT {
         assertRefused(
                 "home keyspace of this user was deleted",
                 () -> ann.call(ClusterGrpc.getMemberListMethod(), Etcd.Empty.getDefaultInstance()));
-        assertEquals(Map.of("ann", ""), root.users().homes().byUser());
+        assertEquals(Map.of("ann", ""), root.users().details().homes());
     }
 
     private void theOwnApiFollowsTheHome(EtcdClient plain, String key) {

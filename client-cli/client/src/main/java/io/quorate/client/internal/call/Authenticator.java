@@ -80,6 +80,7 @@ public final class Authenticator {
 
     private final ClientContext core;
     private final Optional<Login> password;
+    private final Optional<TokenFile> tokenFile;
     private volatile Optional<Bearer> bearer;
     private Optional<CallMachine> signIn = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
@@ -89,6 +90,7 @@ public final class Authenticator {
     Authenticator(ClientContext core, Optional<Login> credentials, Optional<Bearer> token) {
         this.core = core;
         this.password = credentials.filter(given -> given.user().isPresent());
+        this.tokenFile = credentials.flatMap(Login::tokenFile).map(TokenFile::new);
         Optional<String> key = credentials.map(Login::secret);
         this.bearer =
                 password.isPresent()
@@ -103,6 +105,11 @@ public final class Authenticator {
 
     /** The credential for a new attempt. If there is none, {@link #whyNone} says why. */
     public Optional<Bearer> bearer(long nowNanos) {
+        if (tokenFile.isPresent()) {
+            Optional<String> token = tokenFile.get().readIfDue(nowNanos);
+            if (token.isPresent())
+                bearer = Optional.of(new Bearer(token, 0, NEVER_NANOS, NEVER_NANOS));
+        }
         if (password.isEmpty()) return bearer;
         if (bearer.isPresent() && nowNanos - bearer.get().sinceNanos >= bearer.get().lifeNanos)
             bearer = Optional.empty();
@@ -130,8 +137,9 @@ public final class Authenticator {
             forgetToken();
     }
 
-    /** Drops the token, so that the next call signs in again. Does nothing without a password. */
+    /** Makes the next call sign in again, or read the token's file. */
     public void forgetToken() {
+        tokenFile.ifPresent(TokenFile::expire);
         if (password.isPresent()) bearer = Optional.empty();
     }
 

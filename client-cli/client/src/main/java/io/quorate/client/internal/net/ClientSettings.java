@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.quorate.client.core.Outcome;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -36,7 +37,7 @@ public record ClientSettings(
         Runnable reconnected) {
 
     /** A credential. {@code secret} is the user's password, or an API key if there is no user. */
-    public record Login(Optional<String> user, String secret) {
+    public record Login(Optional<String> user, String secret, Optional<Path> tokenFile) {
 
         /** Never shows the secret. */
         @Override

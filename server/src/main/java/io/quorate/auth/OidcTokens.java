@@ -1,0 +1,221 @@
+package io.quorate.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.auth.oidc.JwtVerifier;
+import io.quorate.auth.oidc.JwtVerifier.Verdict;
+import io.quorate.auth.oidc.OidcSettings;
+import io.quorate.auth.oidc.ProviderKeys;
+import io.quorate.call.AccessErrors;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Caller;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Turns the tokens of an identity provider into credentials. One thread verifies them, and another
+ * fetches the provider's keys. So a provider that is down delays only tokens of an unknown key.
+ * Call on the event loop.
+ */
+final class OidcTokens {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OidcTokens.class);
+
+    /** How often the keys are fetched, which ends the tokens of a key that was withdrawn. */
+    static final Duration REFRESH = Duration.ofMinutes(5);
+
+    /** The least pause between two fetches, so that no client can flood the provider. */
+    static final Duration FETCH_PAUSE = Duration.ofSeconds(1);
+
+    /** The pause after a fetch has failed. */
+    static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+
+    /** How many tokens may wait to be verified, and how many for the provider's keys. */
+    private static final int WAITING_MAX = 256;
+
+    /** The size of the cache of verified tokens. It holds their hashes, names and roles. */
+    private static final int VERIFIED_MAX = 8_192;
+
+    private static final long LOG_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private record Waiter(Consumer<StatusRuntimeException> refused, Consumer<Credential> then) {}
+
+    private record Pending(String token, String address) {}
+
+    private final JwtVerifier verifier;
+    private final LongSupplier nanos;
+    private final CryptoWorker verifying;
+    private final CryptoWorker fetching;
+    private final Throttle throttle;
+    private final RecentlyUsed<Bytes, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
+
+    /** The calls that wait for each token. Thousands may share one. */
+    private final Map<String, List<Waiter>> waiters = new HashMap<>();
+
+    /** The tokens of unknown keys, which wait for the next fetch to begin. */
+    private List<Pending> lackingKey = new ArrayList<>();
+
+    private ProviderKeys keys = ProviderKeys.NONE;
+    private boolean isFetching;
+    private boolean hasFetchFailed;
+    private long fetchedNanos;
+    private long loggedNanos;
+
+    OidcTokens(OidcSettings settings, Executor loop, InstantSource clock, LongSupplier nanos) {
+        this.verifier = new JwtVerifier(settings, clock);
+        this.nanos = nanos;
+        this.verifying = new CryptoWorker("oidc-tokens", WAITING_MAX, loop);
+        this.fetching = new CryptoWorker("oidc-keys", 1, loop);
+        this.throttle = Throttle.ofSignIns(nanos);
+        this.fetchedNanos = nanos.getAsLong() - REFRESH.toNanos();
+        this.loggedNanos = fetchedNanos;
+    }
+
+    /** A token's cached credential, if it was verified by a key that the provider still has. */
+    Optional<Credential> verified(String token) {
+        return verified.get(Secrets.hashApiKey(token))
+                .filter(its -> its instanceof Credential.Jwt jwt && hasKeyOf(jwt));
+    }
+
+    boolean hasExpired(Credential.Jwt jwt) {
+        return verifier.clock().millis() >= jwt.expiresMillis() || !hasKeyOf(jwt);
+    }
+
+    private boolean hasKeyOf(Credential.Jwt jwt) {
+        return keys.byThumbprint().containsKey(jwt.keyThumbprint());
+    }
+
+    void verify(
+            String token,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
+        if (throttled.isPresent()) {
+            refused.accept(throttled.get());
+            return;
+        }
+        List<Waiter> all = waiters.computeIfAbsent(token, _ -> new ArrayList<>());
+        all.add(new Waiter(refused, then));
+        if (all.size() == 1) verify(new Pending(token, address), this::awaitKey);
+    }
+
+    private void verify(Pending pending, Consumer<Pending> ifKeyIsUnknown) {
+        ProviderKeys known = keys;
+        verifying.run(
+                () -> verifier.verify(pending.token(), known),
+                why -> fail(pending, why),
+                verdict -> {
+                    switch (verdict) {
+                        case Verdict.Valid valid -> accept(pending, valid);
+                        case Verdict.Forged(String why) -> rejectAsForged(pending, why);
+                        case Verdict.Refused(String why) -> reject(pending, why);
+                        case Verdict.UnknownKey() -> ifKeyIsUnknown.accept(pending);
+                    }
+                });
+    }
+
+    private void accept(Pending pending, Verdict.Valid valid) {
+        Bytes hash = Secrets.hashApiKey(verifier.settings().issuer() + " " + valid.name());
+        Caller caller =
+                Caller.external(
+                        ByteBuffer.wrap(hash.toArray()).getLong(), valid.name(), valid.roles());
+        var jwt = new Credential.Jwt(caller, valid.expires().toEpochMilli(), valid.keyThumbprint());
+        verified.put(Secrets.hashApiKey(pending.token()), jwt);
+        waiters.remove(pending.token()).forEach(its -> its.then().accept(jwt));
+    }
+
+    private void rejectAsForged(Pending pending, String why) {
+        throttle.charge(pending.address());
+        reject(pending, why);
+    }
+
+    private void reject(Pending pending, String why) {
+        if (nanos.getAsLong() - loggedNanos >= LOG_PAUSE_NANOS) {
+            loggedNanos = nanos.getAsLong();
+            LOG.info("refused a token from {}: {}", pending.address(), why);
+        }
+        waiters.remove(pending.token()).forEach(its -> its.then().accept(new Credential.Invalid()));
+    }
+
+    private void fail(Pending pending, StatusRuntimeException why) {
+        waiters.remove(pending.token()).forEach(its -> its.refused().accept(why));
+    }
+
+    /** While the provider fails, a token does not wait: its client may try another member. */
+    private void awaitKey(Pending pending) {
+        if (hasFetchFailed || lackingKey.size() == WAITING_MAX) failWithoutKey(pending);
+        else lackingKey.add(pending);
+        tick();
+    }
+
+    private void failWithoutKey(Pending pending) {
+        fail(pending, AccessErrors.providerKeyUnknown(FETCH_PAUSE.toMillis()));
+    }
+
+    /** Fetches the provider's keys if that is due. */
+    void tick() {
+        Duration pause =
+                hasFetchFailed ? RETRY_PAUSE : lackingKey.isEmpty() ? REFRESH : FETCH_PAUSE;
+        if (isFetching || nanos.getAsLong() - fetchedNanos < pause.toNanos()) return;
+        isFetching = true;
+        List<Pending> waiting = lackingKey;
+        lackingKey = new ArrayList<>();
+        boolean logsFailure = !hasFetchFailed;
+        fetching.run(
+                () -> fetch(logsFailure),
+                _ -> fetched(Optional.empty(), waiting),
+                found -> fetched(found, waiting));
+    }
+
+    private Optional<ProviderKeys> fetch(boolean logsFailure) {
+        try {
+            return Optional.of(ProviderKeys.fetch(verifier.settings()));
+        } catch (IOException failed) {
+            if (logsFailure)
+                LOG.warn(
+                        "cannot fetch the keys of {}, so only tokens of known keys work: {}",
+                        verifier.settings().issuer(),
+                        failed.toString());
+            return Optional.empty();
+        }
+    }
+
+    private void fetched(Optional<ProviderKeys> found, List<Pending> waiting) {
+        if (found.isPresent() && (hasFetchFailed || !found.get().equals(keys)))
+            LOG.info(
+                    "fetched {} keys of {}",
+                    found.get().byThumbprint().size(),
+                    verifier.settings().issuer());
+        isFetching = false;
+        fetchedNanos = nanos.getAsLong();
+        hasFetchFailed = found.isEmpty();
+        keys = found.orElse(keys);
+        if (hasFetchFailed) {
+            waiting.addAll(lackingKey);
+            lackingKey.clear();
+            waiting.forEach(this::failWithoutKey);
+        } else {
+            for (Pending pending : waiting)
+                verify(pending, its -> rejectAsForged(its, "the provider does not have its key"));
+        }
+    }
+
+    void stop() {
+        verifying.stop();
+        fetching.stop();
+    }
+}

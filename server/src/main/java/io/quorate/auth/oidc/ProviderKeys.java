@@ -1,0 +1,116 @@
+package io.quorate.auth.oidc;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.JSONObjectUtils;
+
+import io.quorate.wire.AuthorizationHeader;
+import io.quorate.wire.SecretFile;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.text.ParseException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/** The public keys of an identity provider, by their ids and thumbprints (RFC 7638). Immutable. */
+public record ProviderKeys(Map<String, JWK> byThumbprint) {
+
+    public static final ProviderKeys NONE = new ProviderKeys(Map.of());
+
+    private static final int TIMEOUT_MILLIS = 3_000;
+    private static final int RESPONSE_BYTES_MAX = 256 << 10;
+
+    /** Fetches the keys by OpenID Connect Discovery. It blocks, and reads the settings' files. */
+    public static ProviderKeys fetch(OidcSettings settings) throws IOException {
+        try {
+            DefaultResourceRetriever http = retriever(settings);
+            URI address = keysAddress(settings.issuer().toString(), http);
+            Map<String, JWK> keys = new HashMap<>();
+            for (JWK key : JWKSet.parse(get(address, http)).toPublicJWKSet().getKeys())
+                keys.put(key.getKeyID() + " " + key.computeThumbprint(), key);
+            if (keys.isEmpty()) throw new IOException(address + " has no public key");
+            return new ProviderKeys(Map.copyOf(keys));
+        } catch (ParseException
+                | JOSEException
+                | GeneralSecurityException
+                | IllegalArgumentException
+                | ClassCastException
+                | NullPointerException bad) {
+            throw new IOException(bad.toString(), bad);
+        }
+    }
+
+    private static URI keysAddress(String issuer, DefaultResourceRetriever http)
+            throws IOException, ParseException {
+        URI discovery =
+                URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
+        Map<String, Object> provider = JSONObjectUtils.parse(get(discovery, http));
+        if (!issuer.equals(provider.get("issuer")))
+            throw new IOException(discovery + " names the issuer " + provider.get("issuer"));
+        URI address = JSONObjectUtils.getURI(provider, "jwks_uri");
+        if (address == null || !OidcSettings.isSafe(address))
+            throw new IOException(discovery + " has no jwks_uri with https");
+        return address;
+    }
+
+    private static String get(URI address, DefaultResourceRetriever http) throws IOException {
+        return http.retrieveResource(address.toURL()).getContent();
+    }
+
+    private static DefaultResourceRetriever retriever(OidcSettings settings)
+            throws IOException, GeneralSecurityException {
+        SSLSocketFactory tls =
+                settings.ca().isPresent()
+                        ? trusting(settings.ca().get())
+                        : HttpsURLConnection.getDefaultSSLSocketFactory();
+        var http =
+                new DefaultResourceRetriever(
+                        TIMEOUT_MILLIS, TIMEOUT_MILLIS, RESPONSE_BYTES_MAX, true, tls);
+        settings.tokenFile()
+                .map(file -> SecretFile.read(file, "a token", AuthorizationHeader.TOKEN_BYTES_MAX))
+                .map(token -> List.of(AuthorizationHeader.text(token.strip())))
+                .ifPresent(header -> http.setHeaders(Map.of("Authorization", header)));
+        return http;
+    }
+
+    private static SSLSocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        try (InputStream pem = Files.newInputStream(ca)) {
+            for (Certificate its :
+                    CertificateFactory.getInstance("X.509").generateCertificates(pem))
+                store.setCertificateEntry("ca" + store.size(), its);
+        }
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context.getSocketFactory();
+    }
+
+    /** The thumbprints of the keys that may have signed a token. */
+    List<String> matching(JWSHeader header) {
+        JWKMatcher matcher = JWKMatcher.forJWSHeader(header);
+        return byThumbprint.keySet().stream()
+                .filter(thumbprint -> matcher.matches(byThumbprint.get(thumbprint)))
+                .toList();
+    }
+}

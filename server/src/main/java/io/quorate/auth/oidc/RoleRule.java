@@ -1,0 +1,45 @@
+package io.quorate.auth.oidc;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Gives a role to the tokens whose claim has a value, or is a list with it.
+ *
+ * @param claim a name, or the names of nested claims with dots between them
+ * @param value with a final {@code *}, the beginning of the value
+ */
+public record RoleRule(String role, String claim, String value) {
+
+    boolean matches(Map<String, Object> claims) {
+        return has(claims, claim);
+    }
+
+    /** A name may itself have dots, as in {@code kubernetes.io.namespace}. */
+    private boolean has(Map<?, ?> claims, String path) {
+        if (claims.get(path) instanceof Object found && isWanted(found)) return true;
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested
+                    && has(nested, path.substring(dot + 1))) return true;
+        }
+        return false;
+    }
+
+    private boolean isWanted(Object found) {
+        return found instanceof List<?> list
+                ? list.stream().anyMatch(this::isWantedText)
+                : isWantedText(found);
+    }
+
+    private boolean isWantedText(Object found) {
+        return found instanceof String text
+                && (value.endsWith("*")
+                        ? text.startsWith(value.substring(0, value.length() - 1))
+                        : text.equals(value));
+    }
+
+    @Override
+    public String toString() {
+        return role + ":" + claim + "=" + value;
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorate.boot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.HttpServer;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** An OpenID Connect provider on loopback, with one key at a time. Thread-safe. */
+@SuppressWarnings("JavaUtilDate")
+final class TestProvider implements AutoCloseable {
+
+    private final HttpServer server;
+    private volatile ECKey key = newKey();
+    private volatile boolean isDown;
+
+    TestProvider() throws IOException, JOSEException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        serve(
+                "/.well-known/openid-configuration",
+                () -> "{\"issuer\":\"%s\",\"jwks_uri\":\"%1$s/keys\"}".formatted(issuer()));
+        serve("/keys", () -> new JWKSet(key).toString());
+        server.start();
+    }
+
+    private void serve(String path, Supplier<String> json) {
+        server.createContext(
+                path,
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(isDown ? 503 : 200, 0);
+                        exchange.getResponseBody().write(json.get().getBytes(UTF_8));
+                    }
+                });
+    }
+
+    static ECKey newKey() throws JOSEException {
+        return new ECKeyGenerator(Curve.P_256).keyID(UUID.randomUUID().toString()).generate();
+    }
+
+    String issuer() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    ECKey key() {
+        return key;
+    }
+
+    void rotateKey() throws JOSEException {
+        key = newKey();
+    }
+
+    void goDown() {
+        isDown = true;
+    }
+
+    void comeBack() {
+        isDown = false;
+    }
+
+    /** The claims of a valid token. */
+    JWTClaimsSet.Builder claims(String subject, String... groups) {
+        return new JWTClaimsSet.Builder()
+                .issuer(issuer())
+                .audience("quorate")
+                .subject(subject)
+                .claim("groups", List.of(groups))
+                .expirationTime(in(3_600));
+    }
+
+    static Date in(long seconds) {
+        return Date.from(Instant.now().plusSeconds(seconds));
+    }
+
+    String sign(JWTClaimsSet.Builder claims) throws JOSEException {
+        return sign(claims, key);
+    }
+
+    static String sign(JWTClaimsSet.Builder claims, ECKey with) throws JOSEException {
+        var header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(with.getKeyID()).build();
+        var token = new SignedJWT(header, claims.build());
+        token.sign(new ECDSASigner(with));
+        return token.serialize();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
