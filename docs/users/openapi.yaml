@@ -71,6 +71,7 @@ paths:
         - $ref: '#/components/parameters/start'
         - $ref: '#/components/parameters/end'
         - $ref: '#/components/parameters/limit'
+        - {name: delimiter, in: query, schema: {type: string}, description: 'Lists one level: keys that have it after the prefix come as one folder, whose name ends with it.'}
         - $ref: '#/components/parameters/timeout_ms'
         - $ref: '#/components/parameters/content'
         - $ref: '#/components/parameters/level'

@@ -18,7 +18,7 @@ final class CommandList {
     /** Renders the list of commands for the help. Skips those not registered with picocli. */
     static String render(Help help) {
         var list = new CommandList(help);
-        list.add("Keys", "put", "get", "delete", "range", "watch", "txn", "session");
+        list.add("Keys", "put", "get", "delete", "range", "ls", "watch", "txn", "session");
         list.add("Counters, sets and siblings", "incr", "sadd", "srem", "smembers", "resolve");
         list.add("Leases and locks", "lease", "lock", "elect");
         list.add("Keyspaces", "keyspace", "group", "transactions", "compact");

@@ -27,6 +27,7 @@ import io.quorate.cli.kv.DeleteCommand;
 import io.quorate.cli.kv.ElementsCommand;
 import io.quorate.cli.kv.GetCommand;
 import io.quorate.cli.kv.IncrCommand;
+import io.quorate.cli.kv.LsCommand;
 import io.quorate.cli.kv.PutCommand;
 import io.quorate.cli.kv.RangeCommand;
 import io.quorate.cli.kv.ResolveCommand;
@@ -203,6 +204,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         all.put("srem", ElementsCommand.Remove::new);
         all.put("smembers", SetMembersCommand::new);
         all.put("range", RangeCommand::new);
+        all.put("ls", LsCommand::new);
         all.put("watch", WatchCommand::new);
         all.put("session", SessionCommand::new);
         all.put("txn", TxnCommand::new);

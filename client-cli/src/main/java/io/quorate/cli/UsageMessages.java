@@ -33,8 +33,11 @@ final class UsageMessages {
     /** The option or command that the user may have meant by an unknown word. */
     private static Optional<String> suggestion(ParameterException wrong) {
         if (!(wrong instanceof UnmatchedArgumentException unmatched)) return Optional.empty();
-        if (unmatched.isUnknownOption()) return unmatched.getSuggestions().stream().findFirst();
         CommandLine command = wrong.getCommandLine();
+        if (command.getCommandName().equals("get")
+                && unmatched.getUnmatched().getFirst().startsWith("--prefix"))
+            return Optional.of("range --prefix");
+        if (unmatched.isUnknownOption()) return unmatched.getSuggestions().stream().findFirst();
         boolean isTop = command.getParent() == null;
         Set<String> commands = isTop ? Kvctl.commands() : command.getSubcommands().keySet();
         return CommandHint.of(unmatched.getUnmatched().getFirst(), commands);

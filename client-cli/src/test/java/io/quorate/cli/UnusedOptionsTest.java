@@ -48,6 +48,7 @@ final class UnusedOptionsTest {
         example("sadd", "k v");
         example("srem", "k v");
         example("smembers", "k");
+        example("ls", "a");
         example("range", "a b", "--count a b");
         example("watch", "k");
         example("session", "show TOKEN", "merge TOKEN TOKEN");

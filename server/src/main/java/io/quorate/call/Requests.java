@@ -8,6 +8,7 @@ import io.quorate.core.command.Limits;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
+import io.quorate.wire.Folders;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -55,5 +56,16 @@ public final class Requests {
         if (request.getContent() == RangeContent.UNRECOGNIZED) {
             throw GrpcErrors.invalid("unknown range content " + request.getContentValue());
         }
+        if (!request.getDelimiter().isEmpty()) checkDelimiter(request);
+    }
+
+    private static void checkDelimiter(RangeRequest request) {
+        if (request.getDelimiter().size() > Folders.DELIMITER_BYTES_MAX)
+            throw GrpcErrors.invalid(
+                    "a delimiter has at most " + Folders.DELIMITER_BYTES_MAX + " bytes");
+        if (request.getSortValue() != 0
+                || request.getOrderValue() != 0
+                || request.getContent() == RangeContent.RANGE_CONTENT_COUNT)
+            throw GrpcErrors.invalid("a range with a delimiter cannot be sorted or counted");
     }
 }

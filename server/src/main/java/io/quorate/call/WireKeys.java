@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Limits;
 import io.quorate.core.command.Partition;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.GroupId;
@@ -67,6 +68,13 @@ public final class WireKeys {
         byte[] end = prefix.substring(0, length).toByteArray();
         if (length > 0) end[length - 1]++;
         return ByteString.copyFrom(end);
+    }
+
+    /** The lowest bound above a key. A bound is no longer than the longest key. */
+    public static ByteString after(ByteString key) {
+        return key.size() < Limits.KEY_BYTES_MAX
+                ? key.concat(ByteString.copyFrom(new byte[1]))
+                : endOf(key);
     }
 
     public static Partitioner partitioner(Partition partition) {

@@ -122,6 +122,11 @@ record CallFactory(
         return RangeCollector.ofKeys(counting).read(this, Requests.range(options, query));
     }
 
+    LoopTask list(ListQuery query, Completion<? super ListResult> completion) {
+        var counting = metrics.<ListResult>counting(KvGrpc.getRangeMethod(), completion);
+        return RangeCollector.ofFolders(query, counting).read(this, Requests.list(options, query));
+    }
+
     LoopTask count(RangeQuery query, Completion<? super CountResult> completion) {
         var counting = metrics.<CountResult>counting(KvGrpc.getRangeMethod(), completion);
         return RangeCollector.ofCount(counting).read(this, Requests.count(options, query));

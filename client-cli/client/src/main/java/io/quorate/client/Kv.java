@@ -207,6 +207,17 @@ public sealed interface Kv permits KvClient, Session {
     RangePages pages(RangeQuery query);
 
     /**
+     * Lists one level of keys and folders at one revision. Their names may have at most {@link
+     * Limits#GATHERED_BYTES_MAX} bytes.
+     *
+     * @throws KvException if the read failed
+     */
+    ListResult list(ListQuery query);
+
+    /** Lists one level of keys and folders at one revision. */
+    CompletableFuture<ListResult> listAsync(ListQuery query);
+
+    /**
      * Counts the keys of a range at one revision. The server does the counting.
      *
      * @throws KvException if the read failed

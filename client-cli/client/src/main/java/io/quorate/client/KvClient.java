@@ -263,6 +263,16 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     @Override
+    public ListResult list(ListQuery query) {
+        return await(future -> calls.list(query, future));
+    }
+
+    @Override
+    public CompletableFuture<ListResult> listAsync(ListQuery query) {
+        return async(future -> calls.list(query, future));
+    }
+
+    @Override
     public CountResult count(RangeQuery query) {
         return await(future -> calls.count(query, future));
     }

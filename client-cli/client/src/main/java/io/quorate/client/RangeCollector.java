@@ -33,6 +33,12 @@ final class RangeCollector<T> implements RangeCall.Sink {
                 (last, kvs) -> new RangeResult(last.header(), kvs, last.more()), completion);
     }
 
+    static RangeCollector<ListResult> ofFolders(
+            ListQuery query, Completion<? super ListResult> completion) {
+        return new RangeCollector<>(
+                (last, kvs) -> ListResult.of(query.folders(), last, kvs), completion);
+    }
+
     static RangeCollector<CountResult> ofCount(Completion<? super CountResult> completion) {
         return new RangeCollector<>(
                 (last, kvs) -> new CountResult(last.header(), last.count(), last.more()),

@@ -81,6 +81,15 @@ final class Requests {
         return whole(options, query).setContent(TxnWire.content(query.content())).build();
     }
 
+    static RangeRequest list(RequestOptions options, ListQuery query) {
+        var keys = RangeQuery.between(query.start(), query.prefix().prefixEnd());
+        return whole(options, keys.limitedTo(query.limit()))
+                .setContent(RangeContent.RANGE_CONTENT_KEYS)
+                .setDelimiter(query.delimiter().byteString())
+                .setPrefixBytes(query.prefix().size())
+                .build();
+    }
+
     static RangeRequest count(RequestOptions options, RangeQuery query) {
         return whole(options, query).setContent(RangeContent.RANGE_CONTENT_COUNT).build();
     }

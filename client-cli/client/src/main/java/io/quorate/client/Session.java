@@ -504,6 +504,16 @@ public final class Session implements Kv {
     }
 
     @Override
+    public ListResult list(ListQuery query) {
+        return client.await(() -> noted(this::read, (calls, end) -> calls.list(query, end)));
+    }
+
+    @Override
+    public CompletableFuture<ListResult> listAsync(ListQuery query) {
+        return client.userFuture(noted(this::read, (calls, end) -> calls.list(query, end)));
+    }
+
+    @Override
     public CountResult count(RangeQuery query) {
         return client.await(() -> noted(this::read, (calls, end) -> calls.count(query, end)));
     }

@@ -67,6 +67,17 @@ final class OneNodeTest {
     }
 
     @Test
+    void lsPrintsOneLevel() {
+        for (String key : new String[] {"a", "a/b/c", "a/b/d", "a/e:f"}) kvctl("put", key, "v");
+        assertEquals(new KvctlResult(0, "a\na/\n", ""), kvctl("ls"));
+        assertEquals(new KvctlResult(0, "a/b/\na/e:f\n", ""), kvctl("ls", "a/"));
+        assertEquals(new KvctlResult(0, "a/e:\n", ""), kvctl("ls", "--delimiter", ":", "a/e"));
+        assertEquals(new KvctlResult(0, "", ""), kvctl("ls", "none/"));
+        assertEquals(2, kvctl("ls", "--delimiter", "").code());
+        assertTrue(kvctl("get", "--prefix", "a/").err().contains("did you mean 'range --prefix'"));
+    }
+
+    @Test
     void aKeyThatDoesNotExistIsExitCode1() {
         String why = "kvctl get: not found: there is no key 'nobody' at revision " + firstRevision;
         assertEquals(new KvctlResult(1, "", why + ".\n"), kvctl("get", "nobody"));

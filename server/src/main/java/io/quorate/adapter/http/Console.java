@@ -33,8 +33,17 @@ public interface Console {
 
         record Keyspaces(ReadLevel level) implements Query {}
 
-        /** Asks a keyspace for the first keys that begin with {@code prefix}. */
-        record Keys(String keyspace, byte[] prefix, ReadLevel level) implements Query {}
+        /** Asks for a page of the keys and folders under a prefix, after a name if one is given. */
+        record Keys(String keyspace, byte[] prefix, byte[] after, ReadLevel level)
+                implements Query {}
+
+        /** Asks for the leases of a keyspace's group. */
+        record Leases(String keyspace, ReadLevel level) implements Query {}
+
+        /** Asks for the locks and elections whose names begin with {@code prefix}. */
+        record Locks(String keyspace, byte[] prefix, ReadLevel level) implements Query {}
+
+        record Users() implements Query {}
 
         /** Asks for a key and its earlier versions. */
         record History(String keyspace, byte[] key, ReadLevel level) implements Query {}

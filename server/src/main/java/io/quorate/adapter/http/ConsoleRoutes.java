@@ -61,6 +61,7 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
                     script("changes.js"),
                     script("groups.js"),
                     script("keys.js"),
+                    script("listings.js"),
                     script("members.js"),
                     script("rings.js"),
                     script("placement.js"),
@@ -129,13 +130,19 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
         try {
             var query = new QueryStringDecoder(request.uri()).parameters();
             String keyspace = first(query, "keyspace");
+            byte[] prefix = bytes(query, "prefix");
             boolean isEventual = first(query, "level").equals("eventual");
             ReadLevel level = isEventual ? ReadLevel.EVENTUAL : ReadLevel.LINEARIZABLE;
             return switch (request.path()) {
                 case "/console/session" -> session(user).now();
                 case "/console/keyspaces" -> run(visitor, new Query.Keyspaces(level));
                 case "/console/keys" ->
-                        run(visitor, new Query.Keys(keyspace, bytes(query, "prefix"), level));
+                        run(
+                                visitor,
+                                new Query.Keys(keyspace, prefix, bytes(query, "after"), level));
+                case "/console/leases" -> run(visitor, new Query.Leases(keyspace, level));
+                case "/console/locks" -> run(visitor, new Query.Locks(keyspace, prefix, level));
+                case "/console/users" -> run(visitor, new Query.Users());
                 case "/console/history" ->
                         run(visitor, new Query.History(keyspace, bytes(query, "key"), level));
                 case STREAM -> TOO_MANY_STREAMS.now();

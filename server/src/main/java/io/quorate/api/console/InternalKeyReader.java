@@ -21,8 +21,8 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.wire.Folders;
 
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,26 +91,46 @@ public record InternalKeyReader(InternalClient client) {
         return json.endList().end().toString();
     }
 
-    /** The first keys of a keyspace with this prefix, without their values. */
-    public CompletionStage<String> keys(String keyspace, Bytes prefix, ReadLevel level) {
-        var request =
-                RangeRequest.newBuilder()
-                        .setContext(now(keyspace, level))
-                        .setStart(Payloads.toWire(prefix))
-                        .setEnd(WireKeys.endOf(Payloads.toWire(prefix)))
+    /** A page of the keys and folders under a prefix, after a name unless that is empty. */
+    public CompletionStage<String> keys(
+            String keyspace, Bytes prefix, Bytes after, ReadLevel level) {
+        RangeRequest.Builder request =
+                keysUnder(keyspace, prefix, level)
                         .setLimit(KEYS_MAX)
-                        .setContent(RangeContent.RANGE_CONTENT_KEYS)
-                        .build();
-        return client.callIn(keyspace, KvGrpc.getRangeMethod(), request, InternalKeyReader::ofPages)
-                .thenApply(InternalKeyReader::keysJson);
+                        .setDelimiter(ByteString.copyFromUtf8("/"))
+                        .setPrefixBytes(prefix.size());
+        if (!after.isEmpty() && after.compareTo(prefix) >= 0)
+            request.setStart(WireKeys.after(Payloads.toWire(after)));
+        Folders folders = Folders.of(request.build());
+        return client.callIn(
+                keyspace,
+                KvGrpc.getRangeMethod(),
+                request.build(),
+                pages -> namesJson(folders, pages));
     }
 
-    /** Collects a range's keys. Skips duplicates, as a key is listed once per sibling value. */
-    private static Found ofPages(List<RangeResponse> pages) {
-        List<Key> keys = new ArrayList<>();
-        for (RangeResponse page : pages)
-            page.getKvsList().stream().map(InternalKeyReader::key).distinct().forEach(keys::add);
-        return new Found(keys, pages.getLast().getMore(), pages.getLast().getHeader());
+    static RangeRequest.Builder keysUnder(String keyspace, Bytes prefix, ReadLevel level) {
+        return RangeRequest.newBuilder()
+                .setContext(now(keyspace, level))
+                .setStart(Payloads.toWire(prefix))
+                .setEnd(WireKeys.endOf(Payloads.toWire(prefix)))
+                .setContent(RangeContent.RANGE_CONTENT_KEYS);
+    }
+
+    /** A leader of an older release ignores the delimiter, so this makes the folders again. */
+    private static String namesJson(Folders folders, List<RangeResponse> pages) {
+        JsonText json = page(pages.getLast().getHeader(), pages.getLast().getMore()).list("keys");
+        pages.stream()
+                .flatMap(page -> page.getKvsList().stream())
+                .map(kv -> folders.folderOf(kv.getKey()).orElse(kv.getKey()))
+                .distinct()
+                .forEach(
+                        name ->
+                                json.object()
+                                        .field("key", base64(name))
+                                        .field("folder", folders.folderOf(name).isPresent())
+                                        .end());
+        return json.endList().end().toString();
     }
 
     /** A key and its earlier versions, newest first, within the retained history. */
@@ -172,7 +192,7 @@ public record InternalKeyReader(InternalClient client) {
                 kv.getVersion());
     }
 
-    private static String base64(ByteString bytes) {
+    static String base64(ByteString bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
     }
 
@@ -191,12 +211,12 @@ public record InternalKeyReader(InternalClient client) {
         return json.endList().end().toString();
     }
 
-    private static JsonText page(ResponseHeader header, boolean hasMore) {
+    static JsonText page(ResponseHeader header, boolean hasMore) {
         var json = new JsonText().object().field("revision", header.getRevision());
         return json.field("node", header.getNode()).field("more", hasMore);
     }
 
-    private static RequestContext now(String keyspace, ReadLevel level) {
+    static RequestContext now(String keyspace, ReadLevel level) {
         return RequestContext.newBuilder()
                 .setKeyspace(keyspace)
                 .setLevel(

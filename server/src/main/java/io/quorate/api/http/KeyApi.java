@@ -165,11 +165,14 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
         }
 
         Call<?, ?> range() {
-            KeyRange keys = keys();
+            Optional<ByteString> prefix = query.key("prefix");
+            KeyRange keys = keys(prefix);
             var range = RangeRequest.newBuilder().setContext(ofRead());
             range.setStart(keys.getStart()).setEnd(keys.getEnd());
             query.key("token").ifPresent(range.getContextBuilder()::setRevisions);
             query.number("limit").ifPresent(range::setLimit);
+            query.key("delimiter").ifPresent(range::setDelimiter);
+            range.setPrefixBytes(prefix.map(ByteString::size).orElse(0));
             query.choice("content", CONTENTS).ifPresent(range::setContent);
             return call(KvGrpc.getRangeMethod(), range.build(), new KeyResponses.Pages());
         }
@@ -182,7 +185,9 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
                     .ifPresent(watch::setPrevious);
             query.key("after").ifPresent(watch.getContextBuilder()::setRevisions);
             header("Last-Event-ID").ifPresent(id -> resume(watch, id));
-            query.key("key").ifPresentOrElse(watch::setKey, () -> watch.setRange(keys()));
+            query.key("key")
+                    .ifPresentOrElse(
+                            watch::setKey, () -> watch.setRange(keys(query.key("prefix"))));
             return call(WatchGrpc.getWatchMethod(), watch.build(), new KeyResponses.Events());
         }
 
@@ -193,12 +198,11 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             else watch.setFromRevision(Parameters.number("Last-Event-ID", id) + 1);
         }
 
-        private KeyRange keys() {
+        private KeyRange keys(Optional<ByteString> prefix) {
             var range = KeyRange.newBuilder();
-            query.key("prefix")
-                    .ifPresentOrElse(
-                            prefix -> range.setStart(prefix).setEnd(WireKeys.endOf(prefix)),
-                            () -> query.key("end").ifPresent(range::setEnd));
+            prefix.ifPresentOrElse(
+                    its -> range.setStart(its).setEnd(WireKeys.endOf(its)),
+                    () -> query.key("end").ifPresent(range::setEnd));
             // A start key may be combined with a prefix: clients use it to ask for the next page.
             Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
             query.key("start")

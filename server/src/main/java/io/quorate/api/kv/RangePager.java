@@ -6,6 +6,7 @@ import io.quorate.api.group.ViewReads;
 import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.FailureCallback;
+import io.quorate.call.FolderWalk;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
@@ -26,6 +27,7 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,7 @@ final class RangePager {
     private final ViewReads reads;
     private final RangeContent content;
     private final Selection selection;
+    private final FolderWalk folders;
     private final Bytes end;
 
     /** The size of the only page, if a merge of partitions asks for just one; else 0. */
@@ -84,6 +87,7 @@ final class RangePager {
         this.reads = reads;
         this.content = request.getContent();
         this.selection = RangeSelection.of(request, () -> !call.isCancelled());
+        this.folders = new FolderWalk(request);
         this.next = Requests.bytes(request.getStart());
         this.end = Requests.bytes(request.getEnd());
         this.left = selection.limit();
@@ -155,7 +159,8 @@ final class RangePager {
                     return;
                 }
                 if (countsAll()) sendCount(from);
-                else sendKeys(from);
+                else if (folders.isOff()) sendKeys(from);
+                else sendFolders(from);
             }
             if (!isFinished && call.isCancelled()) finish(from);
             else if (!isFinished) pause(from);
@@ -181,13 +186,27 @@ final class RangePager {
         else sendPage(from, cursor.get());
     }
 
+    private void sendFolders(Source from) {
+        var page = new FolderPage(folders, this::toWire, left, pageBytes());
+        List<KeyValue> kvs = page.read(next, start -> rangeAt(from, start));
+        if (!kvs.isEmpty()) next = Requests.bytes(kvs.getLast().getKey()).successor();
+        sendPage(from, RangeResponse.newBuilder().addAllKvs(kvs), kvs.size(), !page.hasMore());
+    }
+
+    private int pageBytes() {
+        return bytesMax == 0 ? PAGE_BYTES : bytesMax;
+    }
+
+    private RangeCursor rangeAt(Source from, Bytes start) {
+        return from.view.rangeAt(from.keyspace, start, end, from.header.getRevision(), selection);
+    }
+
     /**
      * Opens a cursor at the current position. A sorted range is read from its start again, skipping
      * the keys already sent.
      */
     private RangeCursor open(Source from) {
-        RangeCursor opened =
-                from.view.rangeAt(from.keyspace, next, end, from.header.getRevision(), selection);
+        RangeCursor opened = rangeAt(from, next);
         if (isSorted()) opened.skip(count);
         return opened;
     }
@@ -236,23 +255,25 @@ final class RangePager {
     }
 
     private void sendPage(Source from, RangeCursor cursor) {
-        RangeCursor.Page page = cursor.next(left, bytesMax == 0 ? PAGE_BYTES : bytesMax);
-        lastPageNanos = System.nanoTime();
-        left -= page.versions().size();
+        RangeCursor.Page page = cursor.next(left, pageBytes());
         if (!isSorted() && !page.versions().isEmpty()) {
             next = page.versions().getLast().key().successor();
         }
-        boolean last = page.last() || left == 0 || bytesMax > 0;
-        count += page.versions().size();
+        var response = RangeResponse.newBuilder();
+        if (content != RangeContent.RANGE_CONTENT_COUNT)
+            page.versions().forEach(live -> response.addKvs(toWire(live)));
+        sendPage(from, response, page.versions().size(), page.last());
+    }
+
+    private void sendPage(Source from, RangeResponse.Builder response, int keys, boolean isAtEnd) {
+        lastPageNanos = System.nanoTime();
+        left -= keys;
+        count += keys;
+        boolean last = isAtEnd || left == 0 || bytesMax > 0;
         boolean isCounted = content == RangeContent.RANGE_CONTENT_COUNT;
         if (!isCounted || last) {
-            var response =
-                    RangeResponse.newBuilder()
-                            .setHeader(from.header)
-                            .setLast(last)
-                            .setMore(last && !page.last());
+            response.setHeader(from.header).setLast(last).setMore(last && !isAtEnd);
             if (isCounted) response.setCount(count);
-            else page.versions().forEach(live -> response.addKvs(toWire(live)));
             if (bytesMax > 0) omitLargeValue(response);
             call.onNext(response.build());
         }

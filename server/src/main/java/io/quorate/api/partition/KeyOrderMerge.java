@@ -3,7 +3,6 @@ package io.quorate.api.partition;
 import com.google.protobuf.ByteString;
 
 import io.quorate.call.WireKeys;
-import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
@@ -67,6 +66,7 @@ final class KeyOrderMerge {
                             source -> source.next, ByteString.unsignedLexicographicalComparator()));
     private final RangeResponse.Builder page = RangeResponse.newBuilder();
     private Optional<Future<?>> timer = Optional.empty();
+    private ByteString lastKey = ByteString.EMPTY;
     private long pageBytes;
     private long left;
     private boolean isReading = true;
@@ -118,7 +118,7 @@ final class KeyOrderMerge {
     private void merge() {
         if (isReading) return;
         stopTimer();
-        while (left > 0 && !sources.isEmpty()) {
+        while (!sources.isEmpty() && (left > 0 || isListed(sources.element().next))) {
             if (pageBytes >= MergedRanges.PAGE_BYTES) sendPage();
             if (call.hasEnded()) return;
             if (pageBytes == 0 && !call.isReady()) {
@@ -141,19 +141,21 @@ final class KeyOrderMerge {
 
     private void take(Source source) {
         KeyValue kv = source.kvs.remove();
-        page.addKvs(kv);
-        pageBytes += kv.getSerializedSize();
-        left--;
+        if (!isListed(kv.getKey())) {
+            page.addKvs(kv);
+            pageBytes += kv.getSerializedSize();
+            lastKey = kv.getKey();
+            left--;
+        }
         if (source.kvs.isEmpty() && !source.hasMore) return;
-        source.next = source.kvs.isEmpty() ? after(kv.getKey()) : source.kvs.element().getKey();
+        source.next =
+                source.kvs.isEmpty() ? WireKeys.after(kv.getKey()) : source.kvs.element().getKey();
         sources.add(source);
     }
 
-    /** The lowest bound above a key. A bound is no longer than the longest key. */
-    private static ByteString after(ByteString key) {
-        return key.size() < Limits.KEY_BYTES_MAX
-                ? key.concat(ByteString.copyFrom(new byte[1]))
-                : WireKeys.endOf(key);
+    /** Whether this is a folder that another partition has too. */
+    private boolean isListed(ByteString key) {
+        return key.equals(lastKey) && !parts.whole.getDelimiter().isEmpty();
     }
 
     /** A value that is larger than a partition's buffer is read alone, when it is its turn. */
@@ -162,7 +164,7 @@ final class KeyOrderMerge {
         source.keysPerRead = Math.min(BUFFER_BYTES, 2 * source.keysPerRead);
         RangeRequest.Builder request = parts.at(source.revision).setStart(source.next);
         if (source.isNextLarge) request.setLimit(1);
-        else request.setLimit(Math.min(left, source.keysPerRead)).setBytesMax(bytesPerRead);
+        else request.setLimit(Math.clamp(left, 1, source.keysPerRead)).setBytesMax(bytesPerRead);
         call.read(
                 source.group,
                 KvGrpc.getRangeMethod(),

@@ -1,6 +1,7 @@
 package io.quorate.api.ring;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.call.FolderWalk;
 import io.quorate.call.Requests;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.Bytes;
@@ -10,16 +11,22 @@ import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
 import io.quorate.v1.KeyValue;
+import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Streams a quorum keyspace's key range in pages, at the client's pace. Runs on the event loop. */
 final class RingRangeStream {
 
+    /** With a delimiter, a page is short, because the next one may skip the rest of a folder. */
+    private static final int KEYS_PER_FOLDER_PAGE = 100;
+
     private final RangeRequest request;
+    private final FolderWalk folders;
     private final ServerCallStreamObserver<RangeResponse> call;
     private final RingResponses replies;
     private final ResponseBudget responseMemory;
@@ -27,6 +34,10 @@ final class RingRangeStream {
     private final long limit;
     private RingRequestOptions options;
     private Bytes from;
+
+    /** With a delimiter: the lowest name that may still be listed. */
+    private Bytes unlisted;
+
     private long keys;
     private long lastPageBytes;
     private boolean waitsForCaller;
@@ -44,7 +55,9 @@ final class RingRangeStream {
         this.replies = replies;
         this.responseMemory = responseMemory;
         this.window = window;
+        this.folders = new FolderWalk(request);
         this.from = Requests.bytes(request.getStart());
+        this.unlisted = from;
         this.limit = Requests.limit(request.getLimit());
     }
 
@@ -90,6 +103,7 @@ final class RingRangeStream {
         }
         // Ask for one key beyond the limit, to learn whether there are more.
         int wanted = limit - keys < Integer.MAX_VALUE ? (int) (limit - keys + 1) : 0;
+        if (!folders.isOff()) wanted = KEYS_PER_FOLDER_PAGE;
         Bytes end = Requests.bytes(request.getEnd());
         var page = new RingRequest.Range(from, end, wanted, options.repair(), options.terms());
         replies.submit(page, RingReply.Found.class, call, done, this::sendPage);
@@ -103,20 +117,44 @@ final class RingRangeStream {
             responseMemory.whenAvailable(this::readNext);
             return;
         }
-        List<RingReply.Item> items = found.items().stream().limit(limit - keys).toList();
+        List<RingReply.Item> listed = firstOfEachFolder(found.items());
+        List<RingReply.Item> items = listed.stream().limit(limit - keys).toList();
         keys += items.size();
-        boolean hasMore = items.size() < found.items().size();
+        boolean hasMore = items.size() < listed.size();
+        Optional<Bytes> next = found.next().flatMap(this::resumeAt);
         var page = page(items).setHeader(replies.ofPage(options, found));
-        if (hasMore || found.next().isEmpty()) {
+        if (hasMore || next.isEmpty()) {
             Responses.send(call, page.setLast(true).setMore(hasMore).build());
             return;
         }
         // Even a page without keys tells the caller that this member still works on the range.
         call.onNext(page.build());
-        from = found.next().get();
+        from = next.get();
         options = options.forNextPage(found.session());
         // Read the next page in a later task, so that a long range does not block the event loop.
         responseMemory.whenAvailable(this::readNext);
+    }
+
+    /** Leaves out the keys whose folder is listed already, or begins before the range. */
+    private List<RingReply.Item> firstOfEachFolder(List<RingReply.Item> items) {
+        if (folders.isOff()) return items;
+        List<RingReply.Item> firsts = new ArrayList<>();
+        for (RingReply.Item item : items) {
+            Bytes name =
+                    folders.folderOf(item.key())
+                            .map(folder -> Requests.bytes(folder.getKey()))
+                            .orElse(item.key());
+            if (name.compareTo(unlisted) < 0) continue;
+            firsts.add(item);
+            unlisted = name.successor();
+        }
+        return firsts;
+    }
+
+    /** A page may end within a folder that is not listed, if its keys so far were deleted. */
+    private Optional<Bytes> resumeAt(Bytes next) {
+        if (folders.isOff()) return Optional.of(next);
+        return folders.resumeAt(unlisted).map(first -> first.compareTo(next) > 0 ? first : next);
     }
 
     private static long bytes(RingReply.Found found) {
@@ -130,11 +168,13 @@ final class RingRangeStream {
 
     private RangeResponse.Builder page(List<RingReply.Item> items) {
         var page = RangeResponse.newBuilder();
-        switch (request.getContent()) {
-            case RANGE_CONTENT_COUNT -> page.setCount(keys);
-            case RANGE_CONTENT_KEYS -> items.forEach(item -> page.addKvs(key(item)));
-            case RANGE_CONTENT_UNSPECIFIED, UNRECOGNIZED ->
-                    items.forEach(item -> page.addAllKvs(values(item)));
+        if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT) return page.setCount(keys);
+        for (RingReply.Item item : items) {
+            Optional<KeyValue> folder = folders.folderOf(item.key());
+            if (folder.isPresent()) page.addKvs(folder.get());
+            else if (request.getContent() == RangeContent.RANGE_CONTENT_KEYS)
+                page.addKvs(key(item));
+            else page.addAllKvs(values(item));
         }
         return page;
     }

@@ -10,6 +10,7 @@ import io.quorate.adapter.tls.Port;
 import io.quorate.api.console.InternalClient;
 import io.quorate.api.console.InternalKeyReader;
 import io.quorate.api.console.InternalKeyWriter;
+import io.quorate.api.console.InternalListings;
 import io.quorate.api.console.MemberStatus;
 import io.quorate.api.console.MemberStatus.Peer;
 import io.quorate.boot.config.KvdConfig;
@@ -182,11 +183,21 @@ public final class ClusterConsole implements Console {
             return CompletableFuture.failedStage(new IllegalStateException(why));
         }
         var keys = new InternalKeyReader(clientOf(visitor));
+        var listings = new InternalListings(keys.client());
         CompletionStage<String> json =
                 switch (question) {
                     case Query.Keyspaces(ReadLevel level) -> keys.keyspaces(level);
-                    case Query.Keys(String keyspace, byte[] prefix, ReadLevel level) ->
-                            keys.keys(keyspace, Bytes.wrap(prefix), level);
+                    case Query.Keys(
+                                    String keyspace,
+                                    byte[] prefix,
+                                    byte[] after,
+                                    ReadLevel level) ->
+                            keys.keys(keyspace, Bytes.wrap(prefix), Bytes.wrap(after), level);
+                    case Query.Leases(String keyspace, ReadLevel level) ->
+                            listings.leases(keyspace, level);
+                    case Query.Locks(String keyspace, byte[] prefix, ReadLevel level) ->
+                            listings.locks(keyspace, Bytes.wrap(prefix), level);
+                    case Query.Users() -> listings.users();
                     case Query.History(String keyspace, byte[] key, ReadLevel level) ->
                             keys.history(keyspace, Bytes.wrap(key), level);
                 };

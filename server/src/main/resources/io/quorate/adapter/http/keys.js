@@ -1,6 +1,7 @@
-// The key browser: the keyspaces, the keys of one keyspace, and the history of one key.
+// The key browser: the keyspaces, the keys of one keyspace as a tree, and the history of one key.
 
 import {creator, editor, mayChange} from "./changes.js";
+import {summary, table} from "./listings.js";
 import {request} from "./session.js";
 import {base64Of, byId, bytesOf, counted, element, shown, size, textOf, whole} from "./text.js";
 
@@ -12,6 +13,9 @@ let chosen = DEFAULT;
 let lastSearch = 0;
 let lastLook = 0;
 let isToSearchAgain = false;
+
+// The names of the folders that are open. They stay open when the keys are read again.
+const opened = new Set();
 
 export async function ask(path, parameters) {
   const query = new URLSearchParams({level: byId("level").value, ...parameters});
@@ -55,6 +59,7 @@ function keyspaceItem(keyspace) {
 
 function choose(name) {
   chosen = name;
+  opened.clear();
   for (const button of byId("keyspaces").querySelectorAll("button")) {
     if (button.dataset.name === name) button.setAttribute("aria-current", "true");
     else button.removeAttribute("aria-current");
@@ -87,31 +92,88 @@ export async function search() {
   const number = ++lastSearch;
   lastLook++; // A late answer about a key may be of another keyspace.
   const prefix = base64Of(new TextEncoder().encode(byId("prefix").value));
+  const view = byId("view").value;
   say("Looking …");
   byId("history").replaceChildren();
+  byId("browser").classList.toggle("listing", view !== "keys");
   try {
-    const found = await ask("keys", {keyspace: chosen, prefix});
+    const found = await ask(view, {keyspace: chosen, prefix});
+    const items = view === "keys" ? await level(prefix, 0, found) : [];
     if (number !== lastSearch) return;
-    const count = found.more ? `The first ${whole(found.keys.length)} keys` : counted(found.keys.length, "key");
-    say(found.revision ? `${count} at revision ${whole(found.revision)}` : count);
-    byId("keys").replaceChildren(...found.keys.map(keyItem));
+    say(view === "keys" ? sum(found) : summary(view, found));
+    byId("keys").replaceChildren(...items);
+    byId("listing").replaceChildren(view === "keys" ? "" : table(view, found));
     isToSearchAgain = false;
   } catch (failure) {
     if (number !== lastSearch) return;
-    isToSearchAgain = failure.cause !== 403;
+    isToSearchAgain = failure.cause !== 403 && view === "keys";
     say(failure.message, "bad");
     byId("keys").replaceChildren();
+    byId("listing").replaceChildren();
   }
 }
 
-function keyItem(found) {
+function sum(found) {
+  const folders = found.keys.filter(its => its.folder).length;
+  const keys = found.keys.length - folders;
+  const counts = [folders && counted(folders, "folder"), (keys || !folders) && counted(keys, "key")];
+  const text = (found.more ? "The first " : "") + counts.filter(Boolean).join(" and ");
+  return found.revision ? `${text} at revision ${whole(found.revision)}` : text;
+}
+
+function buttonItem(className, content, onClick) {
   const item = element("li");
-  const button = element("button", "bytes");
+  const button = element("button", className);
   button.type = "button";
-  button.dataset.key = found.key;
-  button.append(shown(bytesOf(found.key), false));
-  button.addEventListener("click", () => showHistory(button, found.key));
+  button.append(content);
+  button.addEventListener("click", () => onClick(button, item));
   item.append(button);
+  return item;
+}
+
+// The items of one page of a level. Their names are shown without their first `hidden` bytes.
+async function level(prefix, hidden, found) {
+  const items = [];
+  for (const its of found.keys) {
+    const name = shown(bytesOf(its.key).slice(hidden), false);
+    items.push(its.folder ? await folderItem(its.key, name) : keyItem(its.key, name));
+  }
+  if (!found.more) return items;
+  return [...items, buttonItem("more quiet", "Show more", async (button, item) => {
+    button.disabled = true;
+    const next = await page(prefix, hidden, found.keys.at(-1).key);
+    item.replaceWith(...next);
+    next[0]?.querySelector("button")?.focus();
+  })];
+}
+
+async function page(prefix, hidden, after) {
+  try {
+    return await level(prefix, hidden, await ask("keys", {keyspace: chosen, prefix, after}));
+  } catch (failure) {
+    return [element("li", "bad", failure.message)];
+  }
+}
+
+async function folderItem(folder, name) {
+  const children = element("ul");
+  const item = buttonItem("bytes", name, () => show(!opened.has(folder)));
+  item.append(children);
+  async function show(isOpen) {
+    if (isOpen) opened.add(folder);
+    else opened.delete(folder);
+    item.firstChild.setAttribute("aria-expanded", isOpen);
+    const items = isOpen ? await page(folder, bytesOf(folder).length, "") : [];
+    if (opened.has(folder) === isOpen) children.replaceChildren(...items);
+  }
+  await show(opened.has(folder));
+  return item;
+}
+
+// A key may be named like its folder.
+function keyItem(key, name) {
+  const item = buttonItem("bytes", name.textContent ? name : ".", button => showHistory(button, key));
+  item.firstChild.dataset.key = key;
   return item;
 }
 
@@ -187,7 +249,7 @@ export function showKeys() {
     search();
     showKeyspaces();
   });
-  byId("level").addEventListener("change", () => search());
+  for (const choice of ["level", "view"]) byId(choice).addEventListener("change", () => search());
   creator(() => chosen, refresh);
   walkable(byId("keyspaces"));
   walkable(byId("keys"));

@@ -18,8 +18,9 @@ class EchoingConsole implements Console {
         return CompletableFuture.completedStage(
                 switch (question) {
                     case Query.Keyspaces(var level) -> "keyspaces " + level;
-                    case Query.Keys(String keyspace, byte[] prefix, var level) ->
+                    case Query.Keys(String keyspace, byte[] prefix, _, var level) ->
                             "keys " + keyspace + "/" + text(prefix) + " " + level;
+                    case Query.Leases _, Query.Locks _, Query.Users _ -> question.toString();
                     case Query.History(String keyspace, byte[] key, var level) ->
                             "history " + keyspace + "/" + text(key) + " " + level;
                 });

@@ -45,6 +45,7 @@ import java.util.Locale;
             ReplicaMoves.class,
             ForwardedCalls.class,
             Tenants.class,
+            FolderListing.class,
             IdleNodes.class,
             QuorumComparison.class,
             TxnScenario.class,

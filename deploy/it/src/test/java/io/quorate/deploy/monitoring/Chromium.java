@@ -34,7 +34,7 @@ final class Chromium implements AutoCloseable {
             Pattern.compile("\"webSocketDebuggerUrl\": *\"([^\"]+)\"");
     private static final Pattern VALUE =
             Pattern.compile(
-                    "\"result\":\\{\"type\":\"string\",\"value\":\"((?:[^\"\\\\]|\\\\.)*)\"");
+                    "\"result\":\\{\"type\":\"string\",\"value\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
     private static final Pattern IMAGE = Pattern.compile("\"data\":\"([^\"]+)\"");
 
     private final HttpClient http = HttpClient.newHttpClient();

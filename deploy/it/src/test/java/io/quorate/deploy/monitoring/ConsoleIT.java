@@ -37,6 +37,10 @@ class ConsoleIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String MOMENTS_SHOWN = "Number(document.body.dataset.moments) >= ";
+
+    /** More folders than a page has. */
+    private static final int MANY = 230;
+
     private static final String HOSTILE_KEY = "<img src=x onerror=document.title='owned'>";
     private static final String HOSTILE_VALUE = "<script>document.title='owned'</script>";
 
@@ -76,6 +80,8 @@ class ConsoleIT {
         assertReadsTheKeyspaceThatIsChosen(browser);
         assertShowsGroupsAndSiblings(browser);
         click(browser, "keyspaces", "default");
+        assertShowsPages(browser);
+        assertShowsLeasesAndLocks(cluster, browser);
         look(browser, "user/");
         click(browser, "keys", "user/1002");
         browser.await("document.querySelectorAll('#history article').length === 3");
@@ -86,7 +92,8 @@ class ConsoleIT {
         browser.prefer("dark");
         click(browser, "keyspaces", "orders");
         look(browser, "");
-        click(browser, "keys", "order/1002");
+        click(browser, "keys", "order/");
+        click(browser, "keys", "1002");
         browser.await("document.querySelectorAll('#history article').length === 2");
         browser.screenshot(pictures.resolve("console-dark.png"));
         browser.prefer("light");
@@ -135,6 +142,12 @@ class ConsoleIT {
         try (var client = LongTimeoutClient.of(cluster.endpoints())) {
             put(client, HOSTILE_KEY, "before", HOSTILE_VALUE);
             put(client, "config/theme", "dark");
+            try (var many = client.pipeline()) {
+                for (int i = 0; i < MANY; i++) {
+                    var _ = many.put(Bytes.utf8("many/" + i + "/a"), Bytes.EMPTY);
+                }
+                many.flush();
+            }
             for (int user = 1001; user <= 1009; user++) {
                 for (String plan : List.of("solo", "team", "business")) {
                     put(
@@ -210,11 +223,39 @@ class ConsoleIT {
                 "document.querySelector('#keyspaces [data-name=orders]').textContent"
                         + ".includes('11 keys of 20')");
         click(browser, "keyspaces", "orders");
-        browser.await("document.querySelectorAll('#keys button').length === 11");
-        click(browser, "keys", "order/1002");
+        click(browser, "keys", "order/");
+        browser.await("document.querySelectorAll('#keys ul button').length === 11");
+        click(browser, "keys", "1002");
         browser.await("document.querySelectorAll('#history article').length === 2");
         assertEquals(
                 "shipped", browser.evaluate("document.querySelector('#history pre').textContent"));
+    }
+
+    private static void assertShowsPages(Chromium browser) {
+        click(browser, "keys", "many/");
+        click(browser, "keys", "Show more");
+        browser.await("document.querySelectorAll('#keys ul button').length === " + MANY);
+        click(browser, "keys", "many/");
+        browser.await("document.querySelectorAll('#keys ul button').length === 0");
+    }
+
+    private static void assertShowsLeasesAndLocks(LocalCluster cluster, Chromium browser) {
+        try (var client = LongTimeoutClient.of(cluster.endpoints());
+                var _ = client.locks().withTtl(Duration.ofMinutes(5)).lock(Bytes.utf8("jobs/a"))) {
+            long lease = client.leases().list().leases().getFirst();
+            show(browser, "leases");
+            browser.await(textOf("listing") + ".includes('left" + lease + "300.0 s')");
+            show(browser, "locks");
+            browser.await(textOf("listing") + ".includes('waitingjobs/a" + lease + "')");
+        }
+        show(browser, "users");
+        browser.await(textOf("found") + ".includes('users are off')");
+        show(browser, "keys");
+    }
+
+    static void show(Chromium browser, String view) {
+        browser.evaluate("document.getElementById('view').value = '" + view + "'");
+        browser.evaluate("document.getElementById('view').dispatchEvent(new Event('change'))");
     }
 
     private static void assertShowsGroupsAndSiblings(Chromium browser) {
@@ -227,8 +268,9 @@ class ConsoleIT {
         browser.await("document.querySelectorAll('#rings .good').length === 3");
         browser.await("document.querySelector('#rings .siblings').textContent === '1'");
         click(browser, "keyspaces", "carts");
-        browser.await(text("found", "1 key"));
-        click(browser, "keys", "cart/7");
+        browser.await(text("found", "1 folder"));
+        click(browser, "keys", "cart/");
+        click(browser, "keys", "7");
         browser.await(textOf("history") + ".includes('sibling 2 of 2')");
     }
 

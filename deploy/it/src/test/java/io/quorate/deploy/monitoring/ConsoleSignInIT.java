@@ -122,7 +122,12 @@ class ConsoleSignInIT {
         browser.go(page);
         awaitLoaded(
                 browser,
-                text("n-up") + ".startsWith('3') && " + text("found") + ".startsWith('2 keys')");
+                text("n-up")
+                        + ".startsWith('3') && "
+                        + text("found")
+                        + ".startsWith('1 folder and 1 key')");
+        ConsoleIT.show(browser, "users");
+        browser.await(text("listing") + ".includes('rootrootyes')");
         assertEquals("false", browser.evaluate(FORM_IS_SHOWN));
     }
 
@@ -143,6 +148,11 @@ class ConsoleSignInIT {
         browser.await(text("found") + ".startsWith('1 key')");
         assertEquals("app/" + MARKUP, browser.evaluate(text("keys")));
         assertEquals("0", browser.evaluate("document.images.length"));
+
+        ConsoleIT.show(browser, "users");
+        browser.await(text("found") + ".startsWith('permission denied')");
+        ConsoleIT.show(browser, "keys");
+        browser.await(text("found") + ".startsWith('1 key')");
 
         create(browser, "forbidden");
         browser.await(text("outcome") + ".startsWith('Not done: permission denied')");

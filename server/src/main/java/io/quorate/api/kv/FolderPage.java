@@ -1,0 +1,65 @@
+package io.quorate.api.kv;
+
+import io.quorate.call.FolderWalk;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.v1.KeyValue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reads one page of a range with a delimiter. It opens a new cursor after each folder. */
+final class FolderPage {
+
+    /** The most keys and folders on a page. Each folder costs a seek. */
+    private static final int NAMES_MAX = 4_096;
+
+    private final FolderWalk walk;
+    private final Function<KeyVersion, KeyValue> toWire;
+    private final long namesMax;
+    private final int bytesMax;
+    private final List<KeyValue> kvs = new ArrayList<>();
+    private long bytes;
+    private boolean hasMore;
+
+    FolderPage(FolderWalk walk, Function<KeyVersion, KeyValue> toWire, long limit, int bytesMax) {
+        this.walk = walk;
+        this.toWire = toWire;
+        this.namesMax = Math.min(limit, NAMES_MAX);
+        this.bytesMax = bytesMax;
+    }
+
+    /** The keys and folders from {@code start} on. {@code open} makes a cursor at a key. */
+    List<KeyValue> read(Bytes start, Function<Bytes, RangeCursor> open) {
+        for (var from = walk.resumeAt(start); from.isPresent(); ) {
+            try (RangeCursor cursor = open.apply(from.get())) {
+                from = readThroughFolder(cursor);
+            }
+        }
+        return kvs;
+    }
+
+    /** Whether the range goes on after this page. */
+    boolean hasMore() {
+        return hasMore;
+    }
+
+    /** Adds keys up to the next folder, and that. Returns where the page goes on, if it does. */
+    private Optional<Bytes> readThroughFolder(RangeCursor cursor) {
+        while (true) {
+            List<KeyVersion> next = cursor.next(1, bytesMax).versions();
+            if (next.isEmpty()) return Optional.empty();
+            KeyVersion live = next.getFirst();
+            Optional<KeyValue> folder = walk.folderOf(live.key());
+            KeyValue kv = folder.orElseGet(() -> toWire.apply(live));
+            bytes += kv.getSerializedSize();
+            hasMore = kvs.size() == namesMax || (bytes > bytesMax && !kvs.isEmpty());
+            if (hasMore) return Optional.empty();
+            kvs.add(kv);
+            if (folder.isPresent()) return walk.resumeAt(live.key().successor());
+        }
+    }
+}
