@@ -4,7 +4,7 @@ set -eu
 
 usage() {
     cat <<'TEXT'
-Usage: playground.sh [--fresh] [--detach] [--relay | --tls] [--nodes N] [--port P]
+Usage: playground.sh [--fresh] [--demo] [--detach] [--relay | --tls] [--nodes N] [--port P]
        playground.sh --status | --stop  [--port P]
        playground.sh --end N | --kill N | --start N | --pause N | --resume N  [--port P]
        playground.sh --isolate N | --cut N M | --heal  [--port P]
@@ -13,6 +13,7 @@ Starts a cluster of three nodes on this machine and runs it until Ctrl-C. In a s
 it first builds the distribution, if that is missing or older than the sources. It leaves
 running nodes alone, so you can also use it to restart a node that you killed.
 
+  --demo     add sample keys, and a light load in each kind of keyspace
   --detach   leave the nodes running in the background
   --status   show which nodes run, and which of them leads
   --stop     end the nodes
@@ -49,12 +50,13 @@ else # in the source tree's deploy/
     root=$here/target/playground
 fi
 
-action=run fresh=no relay=no tls=no base=7100 node='' other='' asked=''
+action=run demo=no fresh=no relay=no tls=no base=7100 node='' other='' asked=''
 while (($#)); do
     case $1 in
         --detach) action=detach ;;
         --status) action=status ;;
         --stop) action=stop ;;
+        --demo) demo=yes ;;
         --fresh) fresh=yes ;;
         --relay) relay=yes ;;
         --tls) tls=yes ;;
@@ -114,6 +116,8 @@ fi
 mapfile -t nodes < <(seq "$count")
 # The relay is started, found and ended like a node with this number. Its directory names the cut links.
 readonly RELAY=0
+# So is the load of --demo.
+readonly LOAD=9
 client_port() { echo $((base + $1)); }
 peer_port() { echo $((base + 100 + $1)); }
 http_port() { echo $((base + 200 + $1)); }
@@ -236,12 +240,18 @@ choose_tls() {
     touch -- "$root/uses-tls"
 }
 
+# The arguments with which this script runs kvctl, whatever cluster and user the environment names.
+own_kvctl() {
+    kvctl=(env KVCTL_CONTEXT= KVCTL_USER= KVCTL_PASSWORD_FILE= KVCTL_KEY_FILE= "$home/bin/kvctl"
+        --endpoints "$endpoints" --timeout 30s)
+    if uses_tls; then kvctl+=(--tls-dir "$root/certs/root"); fi
+}
+
 # Turns users on, once for the nodes' data. The file with root's password says that they are on.
 enable_users() {
     uses_tls && ! [[ -e $root/root.password ]] || return 0
     local said deadline=$((SECONDS + 30))
-    local kvctl=(env KVCTL_CONTEXT= KVCTL_USER= KVCTL_PASSWORD_FILE= KVCTL_KEY_FILE= "$home/bin/kvctl"
-        --endpoints "$endpoints" --tls-dir "$root/certs/root" --timeout 30s)
+    own_kvctl
     (umask 077 && head -c 15 /dev/urandom | base64 >"$root/new.password")
     # A new cluster needs a moment to reach the version that has users.
     until said=$("${kvctl[@]}" auth enable --new-password-file "$root/new.password" 2>&1); do
@@ -257,6 +267,55 @@ role grant visitors observe
 user grant-role anonymous visitors
 COMMANDS
 }
+
+# Makes a keyspace of each kind, unless an earlier --demo has, and starts a few calls a second in each.
+start_demo() {
+    local said deadline=$((SECONDS + 60))
+    own_kvctl
+    # A new cluster needs a moment to reach the version that has all kinds.
+    while true; do
+        "${kvctl[@]}" shell <<<"$SAMPLE_KEYSPACES" >/dev/null 2>&1 || true
+        if said=$("${kvctl[@]}" shell --exit-on-failure 2>&1 <<<"$SAMPLE_KEYS"); then break; fi
+        ((SECONDS <= deadline)) || fail "--demo: $said"
+    done
+    stop_nodes "$LOAD"
+    setsid bash -c "$DEMO_LOAD" "$root/n$LOAD" "${kvctl[@]}" </dev/null >/dev/null 2>&1 9>&- &
+    echo $! >"$root/n$LOAD.pid"
+    disown
+    started+=("$LOAD")
+}
+
+readonly SAMPLE_KEYSPACES='
+keyspace create orders --group new
+keyspace create users --partitions 4
+keyspace create carts --replication quorum --conflict lww
+keyspace create views --replication quorum --conflict counter
+keyspace create tags --replication quorum --conflict set'
+
+readonly SAMPLE_KEYS='
+put --keyspace orders 2027/1 packed
+put --keyspace users ada/plan team
+put --keyspace carts ada tea
+incr --keyspace views home
+sadd --keyspace tags tea green
+put config/shop/currency EUR
+put config/shop/theme dark
+put config/mail/sender shop@example.com'
+
+# shellcheck disable=SC2016
+readonly DEMO_LOAD='
+exec > >(exec "$@" shell >/dev/null)
+trap "kill $!" EXIT
+for ((i = 0; ; i++)); do
+    echo "put --ttl 30s services/web/$((i % 3)) up"
+    echo "get config/shop/theme"
+    echo "put --keyspace orders 2027/$((i % 300)) packed"
+    echo "put --keyspace users user-$((i % 50))/visit $i"
+    echo "put --keyspace carts user-$((i % 50)) tea"
+    echo "incr --keyspace views home"
+    echo "sadd --keyspace tags tea tag-$((i % 5))"
+    sleep 1
+done'
 
 start_node() {
     local i=$1 peer security=()
@@ -274,6 +333,7 @@ start_node() {
         --client-listen "127.0.0.1:$(client_port "$i")" \
         "${peer[@]}" "${security[@]}" \
         --http-listen "127.0.0.1:$(http_port "$i")" \
+        --console-writes "${KVD_CONSOLE_WRITES:-on}" \
         --history-keep "${KVD_HISTORY_KEEP:-24h}" \
         --initial-cluster "$members" </dev/null >>"$root/n$i.log" 2>&1 9>&- &
     echo $! >"$root/n$i.pid"
@@ -370,11 +430,14 @@ announce() {
     status || true
     cat <<TEXT
 
+Watch them, and edit keys, in the console: http://127.0.0.1:$(http_port 1)/console
+
 Paste these:
   alias kvctl='$(printf %q "$home/bin/kvctl")$options'
   kvctl put greeting 'hello, world'
   kvctl get greeting
   kvctl range --prefix greet
+  kvctl ls
   kvctl status
   kvctl bench put --clients 64 --value-size 256 --keys 10000 --seconds 5
 
@@ -427,6 +490,7 @@ case $action in
         exit
         ;;
     stop)
+        stop_nodes "$LOAD"
         if ! status >/dev/null; then
             stop_nodes "$RELAY"
             echo "No node is running."
@@ -451,7 +515,7 @@ done
 [[ $fresh == no || $up == 0 ]] || fail "--fresh while nodes are running; end them first with --stop"
 [[ $relay == no || $up == 0 ]] || fail "--relay while nodes are running; end them first with --stop"
 [[ $tls == no || $up == 0 ]] || uses_tls || fail "--tls while nodes are running; end them first with --stop"
-((up > 0)) || stop_nodes "$RELAY"
+((up > 0)) || stop_nodes "$RELAY" "$LOAD"
 
 build_if_needed
 if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[1-7] "$root"/n[1-7].log "$root/root.password"; fi
@@ -470,6 +534,7 @@ for i in "${nodes[@]}"; do
 done
 wait_ready
 enable_users
+if [[ $demo == yes ]]; then start_demo; fi
 exec 9>&-
 # From here on, nodes in the background live on even if nobody reads what follows, as with '| head'.
 if [[ $action == detach ]]; then trap - EXIT; fi
@@ -484,7 +549,7 @@ echo "Ctrl-C ends them."
 while [[ -n $(jobs -rp) ]]; do
     wait -n || true
     for i in "${started[@]}"; do
-        if [[ -e $root/n$i.pid ]] && ! running "$i" >/dev/null; then
+        if [[ $i != "$LOAD" && -e $root/n$i.pid ]] && ! running "$i" >/dev/null; then
             rm -f -- "$root/n$i.pid"
             echo "n$i has ended; to start it again, in another terminal: $again --detach"
         fi

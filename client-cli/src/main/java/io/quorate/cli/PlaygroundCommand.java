@@ -27,6 +27,7 @@ import java.util.List;
             "",
             "Examples:",
             "  kvctl playground",
+            "  kvctl playground --demo             add sample keys, and a light load",
             "  kvctl playground --detach           leave the nodes running in the background",
             "  kvctl playground --stop             stop them",
             "  kvctl playground --fresh            begin with empty data",

@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.client.Bytes;
+import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
+import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.harness.SystemCommands;
@@ -259,21 +263,36 @@ class DistributionIT {
     }
 
     @Test
+    @Timeout(300)
     void thePlaygroundStartsSaysWhoLeadsAndStops() throws IOException, InterruptedException {
         String port = String.valueOf(FreePorts.take());
         // Nobody reads what it prints, as after '| head'.
         String kvctl = Distribution.program("kvctl").toString();
         Process unread =
-                inPlaygrounds(kvctl, "playground", "--detach", "--fresh", "--port", port).start();
+                inPlaygrounds(kvctl, "playground", "--detach", "--demo", "--fresh", "--port", port)
+                        .start();
         unread.getInputStream().close();
         unread.waitFor();
         try {
             assertEquals(0, playground("--status", "--port", port));
             assertEquals(1, playground("--detach", "--port", port), "it runs already");
+            assertHasTheDemo("127.0.0.1:" + (Integer.parseInt(port) + 1));
         } finally {
             assertEquals(0, playground("--stop", "--port", port));
         }
         assertEquals(1, playground("--status", "--port", port), "none runs");
+        String endpoints = "127.0.0.1:" + (Integer.parseInt(port) + 1) + ",";
+        Eventually.holds(
+                () -> assertFalse(SystemCommands.succeeds(List.of("pgrep", "-f", endpoints))));
+    }
+
+    private static void assertHasTheDemo(String endpoint) {
+        try (var client = LongTimeoutClient.of(endpoint)) {
+            assertTrue(client.get(Bytes.utf8("config/shop/theme")).kv().isPresent());
+            RangeQuery all = RangeQuery.prefix(Bytes.EMPTY);
+            for (String loaded : List.of("orders", "users", "carts"))
+                Eventually.holds(() -> assertTrue(client.keyspace(loaded).count(all).count() > 2));
+        }
     }
 
     @Test
@@ -292,7 +311,13 @@ class DistributionIT {
                             "--fresh",
                             "--port",
                             port);
+            String console = "http://127.0.0.1:" + (Integer.parseInt(port) + 201) + "/console";
+            assertTrue(said.contains(console), said);
+            String session = "curl -s -H \"Authorization: Bearer $key\" %s/session";
             String kvctl = said.replaceFirst("(?s).*alias kvctl='(.*?)'.*", "$1");
+            String key = "key=$(" + kvctl + " --timeout 60s user create-key root k); ";
+            String signedIn = SystemCommands.run("bash", "-c", key + session.formatted(console));
+            assertTrue(signedIn.contains("\"writes\":true"), signedIn);
             assertEquals(0, playground("--end", "1", "--port", port));
             assertEquals(0, playground("--start", "1", "--port", port));
             assertEquals(0, playground("--end", "2", "--port", port));
