@@ -35,21 +35,24 @@ final class OidcTokens {
     private static final Logger LOG = LoggerFactory.getLogger(OidcTokens.class);
 
     /** How often the keys are fetched, which ends the tokens of a key that was withdrawn. */
-    static final Duration REFRESH = Duration.ofMinutes(5);
+    private static final Duration REFRESH = Duration.ofMinutes(5);
 
     /** The least pause between two fetches, so that no client can flood the provider. */
-    static final Duration FETCH_PAUSE = Duration.ofSeconds(1);
+    private static final Duration FETCH_PAUSE = Duration.ofSeconds(1);
 
     /** The pause after a fetch has failed. */
-    static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
     /** How many tokens may wait to be verified, and how many for the provider's keys. */
     private static final int WAITING_MAX = 256;
 
-    /** The size of the cache of verified tokens. It holds their hashes, names and roles. */
+    /** The size of the caches of verified and of refused tokens. They hold only their hashes. */
     private static final int VERIFIED_MAX = 8_192;
 
     private static final long LOG_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** How long a refused token is refused without a look, so that its retries cost nothing. */
+    private static final long REFUSAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private record Waiter(Consumer<StatusRuntimeException> refused, Consumer<Credential> then) {}
 
@@ -61,6 +64,9 @@ final class OidcTokens {
     private final CryptoWorker fetching;
     private final Throttle throttle;
     private final RecentlyUsed<Bytes, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
+
+    /** When tokens were last refused, by their hashes. */
+    private final RecentlyUsed<Bytes, Long> refusals = new RecentlyUsed<>(VERIFIED_MAX);
 
     /** The calls that wait for each token. Thousands may share one. */
     private final Map<String, List<Waiter>> waiters = new HashMap<>();
@@ -103,6 +109,10 @@ final class OidcTokens {
             String address,
             Consumer<StatusRuntimeException> refused,
             Consumer<Credential> then) {
+        if (refusedNanos(token).filter(at -> nanos.getAsLong() - at < REFUSAL_NANOS).isPresent()) {
+            then.accept(new Credential.Invalid());
+            return;
+        }
         Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
         if (throttled.isPresent()) {
             refused.accept(throttled.get());
@@ -138,12 +148,18 @@ final class OidcTokens {
         waiters.remove(pending.token()).forEach(its -> its.then().accept(jwt));
     }
 
+    private Optional<Long> refusedNanos(String token) {
+        return refusals.get(Secrets.hashApiKey(token));
+    }
+
+    /** A token counts against its address only once, so a stale client locks no neighbour out. */
     private void rejectAsForged(Pending pending, String why) {
-        throttle.charge(pending.address());
+        if (refusedNanos(pending.token()).isEmpty()) throttle.charge(pending.address());
         reject(pending, why);
     }
 
     private void reject(Pending pending, String why) {
+        refusals.put(Secrets.hashApiKey(pending.token()), nanos.getAsLong());
         if (nanos.getAsLong() - loggedNanos >= LOG_PAUSE_NANOS) {
             loggedNanos = nanos.getAsLong();
             LOG.info("refused a token from {}: {}", pending.address(), why);

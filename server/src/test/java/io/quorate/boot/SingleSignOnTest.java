@@ -145,7 +145,8 @@ final class SingleSignOnTest {
 
     @Test
     void aTokenHasItsRolesInEachKeyspaceApiAndNode() throws Exception {
-        String token = tokenOf("Åda, 1");
+        // With many groups, a token is nearly as long as it may be.
+        String token = provider.sign(provider.claims("Åda, 1", "shop", "x".repeat(4_200)));
         KvClient ada = client(Credentials.apiKey(token));
         assertEquals("oidc:Åda, 1", ada.auth().status().user());
         for (String keyspace : KEYSPACES) {

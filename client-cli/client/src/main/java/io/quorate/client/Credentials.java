@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.internal.call.TokenFile;
 import io.quorate.client.internal.net.ClientSettings.Login;
+import io.quorate.wire.AuthorizationHeader;
 import io.quorate.wire.SecretFile;
 
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ public final class Credentials {
      */
     public static Credentials password(String user, String password) {
         if (user.isEmpty()) throw new IllegalArgumentException("the name of a user is not empty");
-        checkSize("a password", Bytes.utf8(password).size());
+        checkSize("a password", Bytes.utf8(password).size(), SECRET_BYTES_MAX);
         return new Credentials(Optional.of(user), password);
     }
 
@@ -58,7 +59,7 @@ public final class Credentials {
     }
 
     /**
-     * An API key, as returned by {@link Users#createKey}.
+     * An API key, as returned by {@link Users#createKey}, or the token of an identity provider.
      *
      * @throws IllegalArgumentException if the text is not a well-formed API key
      */
@@ -86,7 +87,7 @@ public final class Credentials {
     }
 
     private static Credentials apiKey(String source, String key) {
-        checkSize("an API key", key.length());
+        checkSize("an API key", key.length(), AuthorizationHeader.TOKEN_BYTES_MAX);
         if (!API_KEY.matcher(key).matches()) {
             throw new IllegalArgumentException(
                     source + "an API key is one word of printable ASCII characters");
@@ -98,9 +99,9 @@ public final class Credentials {
         return SecretFile.read(file, "a secret", SECRET_BYTES_MAX);
     }
 
-    private static void checkSize(String what, int bytes) {
-        if (bytes > 0 && bytes <= SECRET_BYTES_MAX) return;
-        throw new IllegalArgumentException(what + " has 1 to " + SECRET_BYTES_MAX + " bytes");
+    private static void checkSize(String what, int bytes, int bytesMax) {
+        if (bytes > 0 && bytes <= bytesMax) return;
+        throw new IllegalArgumentException(what + " has 1 to " + bytesMax + " bytes");
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.Set;
         footer = {
             "",
             "Keys that have the delimiter after PREFIX are shown as one folder, whose name ends",
-            "with it. What lies in a folder is not read. Every 1,000 names are of one revision.",
+            "with it. What lies in a folder is skipped. Every 1,000 names are of one revision.",
             "",
             "Examples:",
             "  kvctl ls                      the top level",

@@ -41,11 +41,17 @@ interface HttpApi {
         }
     }
 
-    /** An HTTP header's value, for gRPC metadata. Throws unless it is short, printable ASCII. */
+    /**
+     * An HTTP header's value, for gRPC metadata. Throws unless it is printable ASCII, and no longer
+     * than a token.
+     */
     static Optional<String> header(HttpRequest request, String name) {
         String value = request.headers().get(name);
         if (value == null) return Optional.empty();
-        if (value.length() > 2_048 || !value.chars().allMatch(its -> its >= ' ' && its <= '~'))
+        if (value.length()
+                        > AuthorizationHeader.text("").length()
+                                + AuthorizationHeader.TOKEN_BYTES_MAX
+                || !value.chars().allMatch(its -> its >= ' ' && its <= '~'))
             throw HttpRefusal.invalid("the header " + name + " is no short ASCII text");
         return Optional.of(value);
     }

@@ -22,8 +22,10 @@ import java.util.Optional;
 /** Streams a quorum keyspace's key range in pages, at the client's pace. Runs on the event loop. */
 final class RingRangeStream {
 
-    /** With a delimiter, a page is short, because the next one may skip the rest of a folder. */
-    private static final int KEYS_PER_FOLDER_PAGE = 100;
+    /** With a delimiter, so many keys are read after a folder. The next may be a folder too. */
+    private static final int KEYS_AFTER_FOLDER = 4;
+
+    private static final int KEYS_BETWEEN_FOLDERS_MAX = 1_024;
 
     private final RangeRequest request;
     private final FolderWalk folders;
@@ -37,6 +39,9 @@ final class RingRangeStream {
 
     /** With a delimiter: the lowest name that may still be listed. */
     private Bytes unlisted;
+
+    /** With a delimiter: the size of the next read. It is twice what the last one has listed. */
+    private int keysAhead = KEYS_AFTER_FOLDER;
 
     private long keys;
     private long lastPageBytes;
@@ -103,7 +108,7 @@ final class RingRangeStream {
         }
         // Ask for one key beyond the limit, to learn whether there are more.
         int wanted = limit - keys < Integer.MAX_VALUE ? (int) (limit - keys + 1) : 0;
-        if (!folders.isOff()) wanted = KEYS_PER_FOLDER_PAGE;
+        if (!folders.isOff()) wanted = keysAhead;
         Bytes end = Requests.bytes(request.getEnd());
         var page = new RingRequest.Range(from, end, wanted, options.repair(), options.terms());
         replies.submit(page, RingReply.Found.class, call, done, this::sendPage);
@@ -148,6 +153,9 @@ final class RingRangeStream {
             firsts.add(item);
             unlisted = name.successor();
         }
+        keysAhead = Math.clamp(2L * firsts.size(), KEYS_AFTER_FOLDER, KEYS_BETWEEN_FOLDERS_MAX);
+        // A page of deleted keys says nothing about folders.
+        if (items.isEmpty()) keysAhead = KEYS_BETWEEN_FOLDERS_MAX;
         return firsts;
     }
 

@@ -46,7 +46,6 @@ public record ProviderKeys(Map<String, JWK> byThumbprint) {
             Map<String, JWK> keys = new HashMap<>();
             for (JWK key : JWKSet.parse(get(address, http)).toPublicJWKSet().getKeys())
                 keys.put(key.getKeyID() + " " + key.computeThumbprint(), key);
-            if (keys.isEmpty()) throw new IOException(address + " has no public key");
             return new ProviderKeys(Map.copyOf(keys));
         } catch (ParseException
                 | JOSEException

@@ -24,15 +24,19 @@ public final class Limits {
     /** The longest put or transaction in its encoded form, in bytes. */
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
 
+    /** What the name and the roles of an external user add to a command. */
+    private static final int EXTERNAL_USER_BYTES_MAX = 1_300;
+
     /**
      * The size limit of a command, in bytes. It allows for the largest change, a fencing token, and
      * the headers that hold the user and the exactly-once sequence number.
      */
-    public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
+    public static final int COMMAND_BYTES_MAX =
+            CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96 + EXTERNAL_USER_BYTES_MAX;
 
     /** The longest command before cluster version 5, when values were limited to 1 MiB. */
     private static final int OLD_COMMAND_BYTES_MAX =
-            COMMAND_BYTES_MAX - VALUE_BYTES_MAX + (1 << 20);
+            COMMAND_BYTES_MAX - EXTERNAL_USER_BYTES_MAX - VALUE_BYTES_MAX + (1 << 20);
 
     /**
      * The most bytes of entries to give to one {@code KeyValueMachine.apply}. While a batch is

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -189,8 +190,12 @@ final class UserCommandCodecTest {
         int spare = Limits.CHANGE_BYTES_MAX - CommandCodec.encode(put).size();
         var fenced = new Command.Fenced(new Fence(Integer.MAX_VALUE, key, most), put);
         var once = new Command.Once(most, most, 0, CommandCodec.encode(fenced));
-        assertTrue(
-                CommandCodec.encode(by(new Caller(most, most), once)).size() + spare
-                        <= Limits.COMMAND_BYTES_MAX);
+        var external =
+                Caller.external(most, "n".repeat(255), Collections.nCopies(16, "r".repeat(64)));
+        for (Caller caller : List.of(new Caller((1L << 58) - 1, most), external)) {
+            Command command = by(caller, once);
+            assertTrue(CommandCodec.encode(command).size() + spare <= Limits.COMMAND_BYTES_MAX);
+            assertEquals(command, CommandCodec.decode(CommandCodec.encode(command)));
+        }
     }
 }
