@@ -106,9 +106,7 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
                     "its claim %s is no text of 1 to %d bytes"
                             .formatted(settings.userClaim(), NAME_BYTES_MAX));
         // At some providers, users can enter any address.
-        if (all.get("email_verified") instanceof Object verified
-                && !verified.toString().equals("true")
-                && usesEmail())
+        if (!String.valueOf(all.getOrDefault("email_verified", true)).equals("true") && usesEmail())
             return new Verdict.Refused("the email of " + name + " is not verified");
         List<String> roles =
                 settings.roles().stream()

@@ -17,7 +17,7 @@ public record RoleRule(String role, String claim, String value) {
 
     /** A name may itself have dots, as in {@code kubernetes.io.namespace}. */
     private boolean has(Map<?, ?> claims, String path) {
-        if (claims.get(path) instanceof Object found && isWanted(found)) return true;
+        if (claims.containsKey(path) && isWanted(claims.get(path))) return true;
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
             if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested
                     && has(nested, path.substring(dot + 1))) return true;

@@ -313,10 +313,16 @@ class DistributionIT {
                             port);
             String console = "http://127.0.0.1:" + (Integer.parseInt(port) + 201) + "/console";
             assertTrue(said.contains(console), said);
-            String session = "curl -s -H \"Authorization: Bearer $key\" %s/session";
             String kvctl = said.replaceFirst("(?s).*alias kvctl='(.*?)'.*", "$1");
             String key = "key=$(" + kvctl + " --timeout 60s user create-key root k); ";
-            String signedIn = SystemCommands.run("bash", "-c", key + session.formatted(console));
+            String signedIn =
+                    SystemCommands.run(
+                            "bash",
+                            "-c",
+                            key
+                                    + "curl -s -H \"Authorization: Bearer $key\" "
+                                    + console
+                                    + "/session");
             assertTrue(signedIn.contains("\"writes\":true"), signedIn);
             assertEquals(0, playground("--end", "1", "--port", port));
             assertEquals(0, playground("--start", "1", "--port", port));
