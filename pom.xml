@@ -27,6 +27,7 @@
     <module>client-cli</module>
     <module>server</module>
     <module>server/embedded</module>
+    <module>client-cli/spring-boot-starter</module>
     <module>deploy</module>
     <module>deploy/it</module>
   </modules>
@@ -47,6 +48,9 @@
     <!-- It may lag behind gRPC, whose binaries are published late. Its code runs on newer runtimes. -->
     <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
     <protobuf.version>4.37.1</protobuf.version>
+    <!-- Generated code refuses a runtime that is older than its protoc, and Spring Boot gives an
+         application the runtime that it manages. This is that of Spring Boot 4.1. -->
+    <protoc.version>4.34.2</protoc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -339,6 +343,27 @@
                   <version>${error-prone.version}</version>
                 </path>
               </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For deploy/release.sh: Maven Central wants sources and javadoc beside every jar. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- Generated code would not pass. Every other build checks the libraries' javadoc. -->
+              <doclint>none</doclint>
+              <failOnWarnings>false</failOnWarnings>
             </configuration>
           </plugin>
         </plugins>

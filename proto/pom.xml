@@ -11,6 +11,7 @@
 
   <artifactId>quorate-proto</artifactId>
   <name>Quorate: the wire</name>
+  <description>The messages and gRPC stubs of Quorate's protocol.</description>
 
   <properties>
     <!-- The Java client needs it, and runs from here on. -->
@@ -38,7 +39,16 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
+          <!-- protoc cannot read the descriptor.proto of a newer runtime. -->
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <importDependencies>
+            <importDependency>
+              <groupId>com.google.protobuf</groupId>
+              <artifactId>protobuf-java</artifactId>
+              <version>${protoc.version}</version>
+            </importDependency>
+          </importDependencies>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>

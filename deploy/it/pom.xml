@@ -32,6 +32,19 @@
       <artifactId>quorate-embedded</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that it is built first: SpringProjectIT gives its jar to another project. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For its TCP proxy. -->
     <dependency>
       <groupId>io.quorate</groupId>

@@ -13,6 +13,7 @@
   <!-- Apart from quorate-proto, which goes into each application with the Java client. -->
   <artifactId>quorate-etcd-proto</artifactId>
   <name>Quorate: the wire of etcd's API</name>
+  <description>The messages and gRPC stubs of etcd's API, as Quorate serves it.</description>
 
   <dependencies>
     <dependency>
@@ -35,7 +36,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>

@@ -164,6 +164,7 @@ class SourceStyleTest {
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i);
                 if (line.contains("\"\"\"")) inTextBlock = !inTextBlock;
+                if (line.startsWith("import ")) continue; // the formatter never breaks one
                 if (!inTextBlock && line.codePointCount(0, line.length()) > COLUMNS_MAX) {
                     found.add(name(source) + ":" + (i + 1));
                 }
@@ -189,6 +190,7 @@ class SourceStyleTest {
                 List.of(
                         "client-cli/client",
                         "client-cli/testkit",
+                        "client-cli/spring-boot-starter",
                         "client-cli",
                         "server",
                         "server/embedded",

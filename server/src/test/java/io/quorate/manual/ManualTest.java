@@ -125,6 +125,7 @@ class ManualTest {
                 List.of(
                         "client-cli/client",
                         "client-cli/testkit",
+                        "client-cli/spring-boot-starter",
                         "client-cli",
                         "server",
                         "server/embedded",

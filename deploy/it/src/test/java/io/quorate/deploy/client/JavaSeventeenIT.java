@@ -203,7 +203,7 @@ final class JavaSeventeenIT {
         }
     }
 
-    private static Optional<Path> clientsJdk() throws IOException {
+    static Optional<Path> clientsJdk() throws IOException {
         String named = System.getProperty("quorate.client.jdk");
         if (named != null) return Optional.of(Path.of(named));
         if (!Files.isDirectory(INSTALLED)) return Optional.empty();

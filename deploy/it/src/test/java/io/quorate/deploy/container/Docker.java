@@ -80,7 +80,7 @@ public final class Docker {
     }
 
     /** Whether an engine answers. */
-    static boolean isAvailable() {
+    public static boolean isAvailable() {
         try {
             return run("info", "--format", "{{.ServerVersion}}").exitCode() == 0;
         } catch (UncheckedIOException notInstalled) {

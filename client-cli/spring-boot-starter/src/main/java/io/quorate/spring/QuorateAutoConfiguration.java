@@ -1,0 +1,82 @@
+package io.quorate.spring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.client.KvClient;
+import io.quorate.client.MicrometerMetrics;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Gives an application a {@link KvClient}, and keeps its imported prefixes current. With Actuator
+ * it adds a health indicator and the client's metrics.
+ */
+@AutoConfiguration
+@EnableConfigurationProperties(QuorateProperties.class)
+public final class QuorateAutoConfiguration {
+
+    QuorateAutoConfiguration() {}
+
+    @Bean
+    @ConditionalOnMissingBean
+    QuorateConnectionDetails quorateConnectionDetails(QuorateProperties properties) {
+        return properties::clientBuilder;
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    KvClient kvClient(
+            QuorateConnectionDetails details,
+            QuorateProperties properties,
+            ObjectProvider<KvClientCustomizer> customizers) {
+        KvClient.Builder builder = details.clientBuilder().options(properties.options());
+        customizers.orderedStream().forEach(each -> each.customize(builder));
+        return builder.build();
+    }
+
+    /** It has a client of its own, because the application's may be for another keyspace. */
+    @Bean
+    PrefixWatcher quoratePrefixWatcher(
+            QuorateConnectionDetails details,
+            QuorateProperties properties,
+            ConfigurableEnvironment environment,
+            ApplicationEventPublisher events) {
+        return new PrefixWatcher(
+                () -> details.clientBuilder().options(properties.options()).build(),
+                environment.getPropertySources(),
+                events);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    static final class Metrics {
+
+        @Bean
+        @Order(0)
+        KvClientCustomizer quorateMetrics(ObjectProvider<MeterRegistry> registry) {
+            return builder -> registry.ifUnique(its -> builder.metrics(new MicrometerMetrics(its)));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    static final class Health {
+
+        @Bean
+        @ConditionalOnEnabledHealthIndicator("quorate")
+        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+        HealthIndicator quorateHealthIndicator(ObjectProvider<KvClient> clients) {
+            return new QuorateHealthIndicator(clients.orderedStream().toList());
+        }
+    }
+}

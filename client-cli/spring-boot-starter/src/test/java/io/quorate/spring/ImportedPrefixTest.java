@@ -1,0 +1,176 @@
+package io.quorate.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.Pipeline;
+import io.quorate.fake.TcpProxy;
+import io.quorate.testkit.QuorateCluster;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.Environment;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A prefix in {@code spring.config.import}, on a real node. */
+@Tag("slow")
+@Timeout(240)
+final class ImportedPrefixTest {
+
+    private static final String IMPORT = "spring.config.import=quorate:config/shop/";
+    private static final String OPTIONAL = "spring.config.import=optional:quorate:config/shop/";
+    private static final String PATIENT = "quorate.timeout=30s";
+
+    private final QuorateCluster cluster = QuorateCluster.ofOne();
+    private final KvClient client = cluster.client();
+    private final String endpoints = "quorate.endpoints=" + cluster.endpoints().get(0);
+
+    @AfterEach
+    void endTheCluster() {
+        cluster.close();
+    }
+
+    private static Bytes key(String name) {
+        return Bytes.utf8("config/shop/" + name);
+    }
+
+    private long put(String name, String value) {
+        return client.put(key(name), Bytes.utf8(value)).header().revision();
+    }
+
+    @Test
+    void propertiesFollowTheirKeysUntilTheContextCloses() throws InterruptedException {
+        put("cart/size", "3");
+        put("quorate.keyspace", "other");
+        client.put(key("binary"), Bytes.copyOf(new byte[] {-1}));
+        Thread watcher;
+        try (var shop = Shop.start(endpoints, PATIENT, IMPORT)) {
+            Environment environment = shop.getEnvironment();
+            assertEquals("3", environment.getProperty("cart.size"));
+            assertNull(environment.getProperty("quorate.keyspace"));
+            assertNull(environment.getProperty("binary"));
+
+            put("cart/maxItems", "4");
+            assertEquals(Set.of("cart.maxItems"), Shop.nextChange(shop));
+            assertEquals(4, Binder.get(environment).bind("cart.max-items", Integer.class).get());
+
+            put("poison", "for the listener");
+            assertEquals(Set.of("poison"), Shop.nextChange(shop));
+            put("cart/maxItems", "4"); // no change, so no event
+            client.delete(key("cart/size"));
+            assertEquals(Set.of("cart.size"), Shop.nextChange(shop));
+            assertNull(environment.getProperty("cart.size"));
+
+            watcher =
+                    Thread.getAllStackTraces().keySet().stream()
+                            .filter(thread -> thread.getName().equals("quorate:config/shop/"))
+                            .findAny()
+                            .orElseThrow();
+            shop.stop();
+            watcher.join(Duration.ofSeconds(60).toMillis());
+            assertFalse(watcher.isAlive());
+            put("colour", "red");
+            shop.start();
+            assertEquals(Set.of("colour"), Shop.nextChange(shop));
+        }
+    }
+
+    @Test
+    void changesThatWereCompactedDuringALostConnectionArrive() throws InterruptedException {
+        put("gone", "soon");
+        var targets = new AtomicReference<>(cluster.endpoints());
+        try (var proxy = TcpProxy.routing(targets::get);
+                var shop = Shop.start("quorate.endpoints=" + proxy.address(), PATIENT, IMPORT)) {
+            put("colour", "red");
+            assertEquals(Set.of("colour"), Shop.nextChange(shop));
+
+            targets.set(List.of());
+            cluster.restart(1);
+            client.delete(key("gone"));
+            put("colour", "green");
+            client.history().compact(put("colour", "blue"));
+            assertEquals("red", shop.getEnvironment().getProperty("colour"));
+            targets.set(cluster.endpoints());
+
+            assertEquals(Set.of("colour", "gone"), Shop.nextChange(shop));
+            assertEquals("blue", shop.getEnvironment().getProperty("colour"));
+            put("size", "3");
+            assertEquals(Set.of("size"), Shop.nextChange(shop));
+        }
+    }
+
+    @Test
+    void onlyAnOptionalPrefixMayComeAfterTheStart() throws InterruptedException {
+        put("colour", "red");
+        cluster.stop(1);
+        Shop.assertRefused(
+                "Cannot read quorate:config/shop/", endpoints, "quorate.timeout=1s", IMPORT);
+        try (var shop = Shop.start(endpoints, "quorate.timeout=1s", OPTIONAL)) {
+            assertNull(shop.getEnvironment().getProperty("colour"));
+            cluster.restart(1);
+            assertEquals(Set.of("colour"), Shop.nextChange(shop));
+        }
+    }
+
+    @Test
+    void aPrefixOverridesItsFileAndComesFromTheKeyspaceOfTheProfile(@TempDir Path files)
+            throws IOException {
+        client.keyspaces().create("live", KeyspaceLimits.NONE);
+        put("colour", "of the default keyspace");
+        client.keyspace("live").put(key("colour"), Bytes.utf8("live"));
+        Files.write(
+                files.resolve("application.properties"),
+                List.of(endpoints, PATIENT, IMPORT, "colour=of the file"));
+        Files.writeString(files.resolve("application-live.properties"), "quorate.keyspace=live");
+        try (var shop =
+                Shop.start(
+                        "spring.config.location=" + files + "/", "spring.profiles.active=live")) {
+            assertEquals("live", shop.getEnvironment().getProperty("colour"));
+        }
+    }
+
+    @Test
+    void aBeanCanNameTheClusterOfTheTestKit() throws InterruptedException {
+        put("colour", "red");
+        try (var shop =
+                Shop.builder()
+                        .initializers(
+                                (GenericApplicationContext context) ->
+                                        context.registerBean(
+                                                QuorateConnectionDetails.class,
+                                                () -> cluster::clientBuilder))
+                        .run("--" + OPTIONAL)) {
+            assertEquals(Set.of("colour"), Shop.nextChange(shop));
+        }
+    }
+
+    @Test
+    void aWrongImportStopsTheStart() {
+        Shop.assertRefused("set quorate.endpoints", IMPORT);
+        Shop.assertRefused("ends with a slash", endpoints, "spring.config.import=quorate:config");
+        Shop.assertRefused("ends with a slash", endpoints, "spring.config.import=quorate:");
+        Shop.assertRefused("nowhere", endpoints, PATIENT, "quorate.keyspace=nowhere", IMPORT);
+        try (Pipeline pipeline = client.pipeline()) {
+            for (int i = 0; i <= PrefixPropertySource.KEYS_MAX; i++) {
+                var _ = pipeline.put(key("k" + i), Bytes.EMPTY);
+            }
+        }
+        Shop.assertRefused("more than 10000 keys", endpoints, PATIENT, IMPORT);
+    }
+}

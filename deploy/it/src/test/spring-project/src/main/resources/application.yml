@@ -1,0 +1,2 @@
+quorate.endpoints: ENDPOINTS
+spring.config.import: quorate:config/shop/
