@@ -11,6 +11,7 @@
 
   <artifactId>quorate-client-cli</artifactId>
   <name>Quorate: kvctl</name>
+  <description>The command-line client of Quorate.</description>
 
   <dependencies>
     <dependency>

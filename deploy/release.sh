@@ -2,21 +2,36 @@
 # Makes the files of a release in deploy/target/release. It publishes nothing. See RELEASING.md.
 set -euo pipefail
 umask 022
-cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 
 fail() {
     printf 'release: %s\n' "$*" >&2
     exit 1
 }
+usage() {
+    echo 'Usage: release.sh [--publisher FILE] [--sign KEY] [--no-image] [--no-chart] [--no-build]' >&2
+    exit 2
+}
 
-case $* in
-    '') image=yes ;;
-    --no-image) image=no ;;
-    *)
-        echo 'Usage: release.sh [--no-image]' >&2
-        exit 2
-        ;;
-esac
+image=yes chart=yes build=yes publisher='' key=''
+while (($#)); do
+    case $1 in
+        --no-image) image=no ;;
+        --no-chart) chart=no ;;
+        --no-build) build=no ;;
+        --publisher | --sign)
+            [[ -n ${2-} ]] || usage
+            if [[ $1 == --sign ]]; then key=$2; else publisher=$(realpath --canonicalize-missing -- "$2"); fi
+            shift
+            ;;
+        *) usage ;;
+    esac
+    shift
+done
+cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
+# shellcheck source=release-maven.sh
+source deploy/release-maven.sh
+
+# What can be refused is refused before the build, which takes minutes.
 if [[ -e .git ]]; then
     changes=$(git status --porcelain)
     [[ -z $changes ]] || fail "the tree has changes that are not committed"
@@ -24,34 +39,45 @@ fi
 if [[ $image == yes ]]; then
     docker info >/dev/null 2>&1 || fail "no Docker engine answers; --no-image leaves the image out"
 fi
+if [[ $chart == yes ]]; then
+    command -v helm >/dev/null || fail "helm is not installed; --no-chart leaves the chart out"
+fi
+elements=''
+if [[ -n $publisher ]]; then elements=$(publisher_elements "$publisher"); fi
+if [[ -n $key ]]; then
+    sign "$key" </dev/null >/dev/null || fail "gpg cannot sign with the key $key"
+fi
+jar=${JAVA_HOME:+$JAVA_HOME/bin/}jar
+if [[ -n $publisher && -n $key ]]; then
+    command -v "$jar" >/dev/null || fail "the bundle needs the program jar; set JAVA_HOME to a JDK"
+fi
 
-# The phase verify makes the javadoc.
-mvn --batch-mode --no-transfer-progress -DskipTests clean verify
+if [[ $build == yes ]]; then
+    # The phase verify makes the javadoc.
+    mvn --batch-mode --no-transfer-progress -Prelease -DskipTests clean verify
+fi
 
 home=deploy/target/quorate
 out=deploy/target/release
+[[ -x $home/bin/kvd ]] || fail "nothing is built; leave --no-build out"
 version=$("$home/bin/kvd" --version | cut -d ' ' -f 2)
 name=$(basename -- deploy/target/quorate-"$version"-*.tar.gz .tar.gz)
+rm -rf -- "$out"
 mkdir -- "$out"
 cp -- "deploy/target/$name.tar.gz" "$home/THIRD-PARTY-NOTICES.txt" "$out"
 cp -- "$home/sbom.cdx.json" "$out/$name.cdx.json"
 
-# Puts a module's pom and jars where a Maven repository has them.
-add_artifact() {
-    local module=$1 artifact=$2 jar
-    local folder=$out/maven/io/quorate/$artifact/$version
-    install -D --mode 644 -- "$module/pom.xml" "$folder/$artifact-$version.pom"
-    for jar in "$module/target/$artifact-$version"{,-sources,-javadoc}.jar; do
-        if [[ -f $jar ]]; then cp -- "$jar" "$folder"; fi
-    done
-}
-add_artifact . quorate
-add_artifact proto quorate-proto
-add_artifact proto/etcd quorate-etcd-proto
-add_artifact server quorate-server
-add_artifact server/embedded quorate-embedded
-add_artifact client-cli quorate-client-cli
-for module in client testkit checkers; do add_artifact "client-cli/$module" "quorate-$module"; done
+make_repository "$out/maven" "$version" "$elements" "$key"
+lacking=()
+[[ -n $publisher ]] || lacking+=('--publisher FILE')
+[[ -n $key ]] || lacking+=('--sign KEY')
+if ((${#lacking[@]} == 0)); then
+    "$jar" --create --no-manifest --file "$out/quorate-$version-central.zip" -C "$out/maven" io
+fi
+
+if [[ $chart == yes ]]; then
+    helm package deploy/helm/quorate --version "$version" --app-version "$version" --destination "$out"
+fi
 
 if [[ $image == yes ]]; then
     docker build --build-arg "BASE=${QUORATE_BASE:-debian:bookworm-slim}" --build-arg "VERSION=$version" \
@@ -62,3 +88,4 @@ fi
 sums=$(cd -- "$out" && find . -type f -printf '%P\n' | LC_ALL=C sort | xargs sha256sum)
 echo "$sums" >"$out/SHA256SUMS"
 echo "Quorate $version is in $out"
+if ((${#lacking[@]})); then echo "It is not fit for Maven Central, which needs: ${lacking[*]}"; fi

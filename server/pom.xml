@@ -11,6 +11,7 @@
 
   <artifactId>quorate-server</artifactId>
   <name>Quorate: kvd</name>
+  <description>The server of Quorate.</description>
 
   <properties>
     <!-- The simulator and the random tests run long enough to gain from the optimising compiler. -->
