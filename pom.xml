@@ -361,7 +361,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <!-- Generated code would not pass. Every other build checks the libraries' javadoc. -->
+              <!-- Generated code would not pass. The ordinary build checks the client's javadoc. -->
               <doclint>none</doclint>
               <failOnWarnings>false</failOnWarnings>
             </configuration>
