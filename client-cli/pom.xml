@@ -60,6 +60,17 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- For 'kvctl backup'. The launcher adds these too. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>

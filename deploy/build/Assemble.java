@@ -32,7 +32,8 @@ final class Assemble {
                     "java.logging", // gRPC
                     "java.management", // Netty, Micrometer: the JVM's own figures
                     "java.naming", // gRPC's DNS resolver, Logback
-                    "java.xml", // Logback's configuration
+                    "java.xml", // Logback's configuration, the S3 client
+                    "jdk.httpserver", // the metrics of kvctl backup
                     "jdk.jfr", // profiling a server in place
                     "jdk.management", // Micrometer: CPU time, file descriptors
                     "jdk.unsupported"); // Netty, protobuf: sun.misc.Unsafe
@@ -43,6 +44,13 @@ final class Assemble {
 
     /** Bouncy Castle, which the launcher adds to the class path for {@code kvctl cert}. */
     private static final String FOR_CERTIFICATES = "bc{pkix,prov,util}-*.jar";
+
+    /**
+     * The S3 client, by its folders in Maven's repository. It goes to {@code lib/s3}, which the
+     * launcher adds to the class path for {@code kvctl backup}.
+     */
+    private static final List<String> FOR_S3 =
+            List.of("/software/amazon/", "/org/reactivestreams/");
 
     private final Platform platform = Platform.ofHost();
     private final Path module = Path.of("").toAbsolutePath();
@@ -59,6 +67,7 @@ final class Assemble {
         var assemble = new Assemble(args[0]);
         assemble.runtime();
         assemble.libraries();
+        assemble.s3Client(args[2]);
         assemble.notices(Path.of(args[1]), args[2]);
         assemble.commit();
         assemble.files();
@@ -112,6 +121,15 @@ final class Assemble {
             else copy(jars.resolve(name), lib.resolve(name));
         }
         loggingOfOtherPrograms(lib.resolve("quorate-logging.jar"));
+    }
+
+    private void s3Client(String classPath) throws IOException {
+        Path directory = Files.createDirectory(home.resolve("lib/s3"));
+        for (String entry : classPath.split(":")) {
+            Path jar = Path.of(entry);
+            if (FOR_S3.stream().anyMatch(entry::contains))
+                copy(jar, directory.resolve(jar.getFileName()));
+        }
     }
 
     /**
@@ -183,7 +201,8 @@ final class Assemble {
         var libraries = new ArrayList<Library>();
         for (String entry : new TreeSet<>(List.of(classPath.split(":")))) {
             Path jar = Path.of(entry);
-            Path shipped = home.resolve("lib").resolve(jar.getFileName());
+            String folder = FOR_S3.stream().anyMatch(entry::contains) ? "lib/s3" : "lib";
+            Path shipped = home.resolve(folder).resolve(jar.getFileName());
             if (Files.exists(shipped) && !jar.getFileName().toString().startsWith("quorate-")) {
                 libraries.add(Library.read(repository, jar, shipped));
             }
@@ -219,7 +238,8 @@ final class Assemble {
         copy(module.resolve("playground.sh"), bin.resolve("playground.sh"));
         Path systemd = home.resolve("share/systemd");
         Files.createDirectories(systemd);
-        copy(module.resolve("systemd/kvd.service"), systemd.resolve("kvd.service"));
+        for (String unit : List.of("kvd.service", "quorate-backup.service"))
+            copy(module.resolve("systemd").resolve(unit), systemd.resolve(unit));
         manual();
     }
 

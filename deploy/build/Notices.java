@@ -24,7 +24,7 @@ final class Notices {
                 Third-party notices
 
                 The Java runtime in runtime/ has its licences and notices in runtime/legal/.
-                These libraries are in lib/. Some have had their native code moved to lib/native/.
+                These libraries are in lib/ and lib/s3/. Native code has moved to lib/native/.
 
                 """);
         Map<String, List<String>> filesByText = new LinkedHashMap<>();

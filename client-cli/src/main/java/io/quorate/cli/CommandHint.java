@@ -41,8 +41,7 @@ final class CommandHint {
                     entry("compaction", "compact"),
                     entry("grant-permission", "grant"),
                     entry("revoke-permission", "revoke"),
-                    entry("save", "snapshot save"),
-                    entry("backup", "snapshot save"));
+                    entry("save", "snapshot save"));
 
     /** Commands that remove or move something are never suggested for a similar spelling alone. */
     private static final Set<String> NEVER_GUESSED =

@@ -32,7 +32,7 @@ final class CommandList {
                 "placement",
                 "standby",
                 "digest");
-        list.add("Backups and moving data", "snapshot", "export", "import", "rewind");
+        list.add("Backups and moving data", "backup", "snapshot", "export", "import", "rewind");
         list.add("Security", "auth", "user", "role", "cert");
         list.add("Tools", "shell", "playground", "bench", "verify", "completion", "version");
         return list.text.toString();

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.cli.auth.AuthCommand;
 import io.quorate.cli.auth.RoleCommand;
 import io.quorate.cli.auth.UserCommand;
+import io.quorate.cli.backup.BackupCommand;
 import io.quorate.cli.backup.SnapshotCommand;
 import io.quorate.cli.base.Arguments;
 import io.quorate.cli.base.Clients;
@@ -218,6 +219,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         all.put("top", TopCommand::new);
         all.put("member", MemberCommand::new);
         all.put("transfer-leader", TransferLeaderCommand::new);
+        all.put("backup", BackupCommand::new);
         all.put("snapshot", SnapshotCommand::new);
         all.put("export", ExportCommand::new);
         all.put("import", ImportCommand::new);

@@ -96,6 +96,9 @@ final class UnusedOptionsTest {
         example("member write-quorum", "2");
         example("member update", "n2=10.0.0.4:7201");
         example("transfer-leader", "", "n2");
+        example("backup save", "FILE");
+        example("backup list", "FILE");
+        example("backup fetch", "FILE FILE");
         example("snapshot", "save FILE", "status FILE");
         example("export", "");
         example("import", "FILE");

@@ -62,6 +62,11 @@ final class BackupFile {
         }
     }
 
+    /** The same for a backup that is one stream. */
+    static SortedMap<Integer, SavedSnapshot> check(InputStream in) throws IOException {
+        return check(Path.of("-"), in);
+    }
+
     private static SortedMap<Integer, SavedSnapshot> check(BackupFrame.Reader from)
             throws IOException {
         List<Integer> groups = new ArrayList<>(List.of(Groups.FIRST));

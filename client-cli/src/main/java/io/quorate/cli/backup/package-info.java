@@ -1,7 +1,9 @@
 /**
- * {@code kvctl snapshot}: saves a backup of all groups, and checks a backup file. Restoring is done
- * by the server. The only other command package that this one uses is {@code cli.status}.
+ * {@code kvctl snapshot} saves a backup of all groups, and checks a backup file. {@code kvctl
+ * backup} keeps such files in a directory or an S3 bucket. Restoring is done by the server. The
+ * only other command package that this one uses is {@code cli.status}.
  *
- * <p>Start reading at {@code Backup}. {@code wire.BackupFrame} defines the file format.
+ * <p>Start reading at {@code Backup}, and at {@code BackupStore} for what a destination holds.
+ * {@code wire.BackupFrame} defines the file format.
  */
 package io.quorate.cli.backup;

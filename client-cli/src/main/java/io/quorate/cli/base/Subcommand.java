@@ -71,6 +71,24 @@ public abstract class Subcommand extends KvctlCommand {
         return context().clients.open(settings, globals().requestOptions(uses()), streams());
     }
 
+    /** Work that needs a client. */
+    protected interface ClientTask {
+        void run(KvClient client) throws IOException;
+    }
+
+    /**
+     * Closes the command's client, and runs a task with a new one. That one reads the files of
+     * certificates and credentials again.
+     */
+    protected final void withNewClient(ClientTask task) throws IOException {
+        context().clients.close();
+        try {
+            task.run(openClient());
+        } finally {
+            context().clients.close();
+        }
+    }
+
     /** Refuses the value of an option unless it is from {@code min} to {@code max}. */
     protected final void checkRange(String option, long value, long min, long max) {
         if (value >= min && value <= max) return;

@@ -41,7 +41,14 @@ class ServedJsonIT {
     private static final String INTERRUPTED = "^C";
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final List<String> FILES =
-            List.of("backup.qs", "orders.qs", "all.jsonl", "root.password", "alice.password");
+            List.of(
+                    "backup.qs",
+                    "backups",
+                    "fetched.qs",
+                    "orders.qs",
+                    "all.jsonl",
+                    "root.password",
+                    "alice.password");
 
     /**
      * Contexts, ids, digests, places in queues, whose zeros in front are not shown, and amounts.
@@ -49,6 +56,7 @@ class ServedJsonIT {
     private static final List<Pattern> VARYING =
             List.of(
                     Pattern.compile("c1\\.[\\w-]+|n1\\.\\w+:\\d+"),
+                    Pattern.compile("quorate-[0-9T.]+Z"),
                     Pattern.compile("(?<=\"api_key\":\")[^\"]+"),
                     Pattern.compile("[0-9a-f]{16,}"),
                     Pattern.compile("(?<=\"utf8\":\"(?:jobs|scheduler)/)[0-9a-f]+"),

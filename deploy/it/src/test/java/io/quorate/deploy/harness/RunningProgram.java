@@ -88,6 +88,11 @@ public final class RunningProgram {
         }
     }
 
+    /** Sends SIGTERM, as systemd and Docker do. */
+    public void terminate() {
+        process.destroy();
+    }
+
     /** Waits for its end, for two minutes at most. */
     public ProgramResult awaitEnd() {
         return awaitEnd(DEADLINE);

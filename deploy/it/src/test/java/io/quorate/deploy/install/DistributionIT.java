@@ -151,8 +151,8 @@ class DistributionIT {
     void theNoticesAndTheSbomNameEveryLibrary() throws Exception {
         String notices = Files.readString(Distribution.home().resolve("THIRD-PARTY-NOTICES.txt"));
         String sbom = Files.readString(Distribution.home().resolve("sbom.cdx.json"));
-        try (var jars = Files.newDirectoryStream(Distribution.home().resolve("lib"), "*.jar")) {
-            for (Path jar : jars) {
+        try (var files = Files.walk(Distribution.home().resolve("lib"))) {
+            for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).toList()) {
                 String name = jar.getFileName().toString();
                 if (name.matches("quorate-.*|kvd\\.jar|kvctl\\.jar")) continue;
                 byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));

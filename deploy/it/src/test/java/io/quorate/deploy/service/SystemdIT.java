@@ -32,6 +32,13 @@ class SystemdIT {
     }
 
     @Test
+    void systemdFindsNothingWrongInTheShippedUnitForBackups() throws Exception {
+        Path home = Distribution.home();
+        String unit = Files.readString(home.resolve("share/systemd/quorate-backup.service"));
+        assertEquals("", complaints(unit.replace("/opt/quorate/", home + "/")));
+    }
+
+    @Test
     void systemdDoesNotGiveUpAfterQuickStarts() throws IOException {
         assertTrue(Files.readAllLines(UNIT).contains("StartLimitIntervalSec=0"));
     }

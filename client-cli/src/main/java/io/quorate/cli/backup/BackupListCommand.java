@@ -1,0 +1,52 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.BackupStore.Entry;
+import io.quorate.cli.base.KvctlCommand;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Text;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.io.IOException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+
+@Command(name = "list", description = "Lists the backups at DEST, oldest first.")
+final class BackupListCommand extends KvctlCommand {
+
+    @Mixin private DestinationParameter destination;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return Set.of(SharedOption.OUTPUT);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        return destination.run(this, store -> show(store.list()));
+    }
+
+    private int show(List<Entry> backups) throws IOException {
+        if (wantsJson())
+            return printJson(json -> json.objects("backups", backups, its -> fields(json, its)));
+        var table = new Table("NAME", "TIME", "SIZE");
+        for (Entry backup : backups) {
+            String time = backup.time().truncatedTo(ChronoUnit.SECONDS).toString();
+            table.row(backup.name(), time, Text.size(backup.bytes()));
+        }
+        table.print(streams());
+        return ExitCode.DONE;
+    }
+
+    static Json fields(Json json, Entry backup) {
+        return json.field("name", backup.name())
+                .field("time_ms", backup.time().toEpochMilli())
+                .field("bytes", backup.bytes())
+                .field("encrypted", backup.isEncrypted());
+    }
+}

@@ -1,0 +1,289 @@
+package io.quorate.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.cli.KvctlRun;
+import io.quorate.cli.base.Interruption;
+import io.quorate.fake.FakeCluster;
+import io.quorate.testkit.process.FreePorts;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** {@code kvctl backup} with a directory. {@code S3BackupIT} has S3 and encryption. */
+final class BackupCommandTest {
+
+    @TempDir Path directory;
+    @AutoClose private final FakeCluster cluster = new FakeCluster(1);
+    private Path place;
+
+    @BeforeEach
+    void choosePlace() {
+        place = directory.resolve("backups");
+    }
+
+    /** Runs a line of words, in which DIR stands for the test's directory. */
+    private KvctlRun backup(Interruption end, String line) {
+        var variables =
+                Map.of("KVCTL_ENDPOINTS", cluster.member(1).address(), "KVCTL_TIMEOUT", "60s");
+        String[] words = ("backup " + line.replace("DIR", directory.toString())).split(" ");
+        return KvctlRun.until(end, variables, InputStream.nullInputStream(), words);
+    }
+
+    private KvctlRun backup(int code, String line) {
+        KvctlRun ran = backup(new Interruption(), line);
+        assertEquals(code, ran.code(), ran.err());
+        return ran;
+    }
+
+    private String save(String options) {
+        return backup(0, "save DIR/backups " + options).out().split("[ ,]", -1)[1];
+    }
+
+    /** Adds a backup of some time, which is not sound. */
+    private String plant(Instant time) throws IOException {
+        return plant(new DirectoryDestination(place), time);
+    }
+
+    private String plant(Destination destination, Instant time) throws IOException {
+        destination.create();
+        try (var content = new ScratchFile(directory)) {
+            content.out().write(new byte[100]);
+            return new BackupStore(destination).add(time, ".qs", content, directory).name();
+        }
+    }
+
+    private static List<String> files(Path folder) {
+        return Stream.of(folder.toFile().list()).sorted().toList();
+    }
+
+    private static List<String> withChecksums(String... names) {
+        return Stream.of(names).flatMap(name -> Stream.of(name, name + ".sha256")).toList();
+    }
+
+    private static void assertSays(String words, KvctlRun ran) {
+        assertTrue(ran.err().contains(words), ran.err());
+    }
+
+    @Test
+    void theNewestBackupsAreKept() {
+        String first = save("--keep 2");
+        String second = save("--keep 2");
+        assertEquals(withChecksums(first, second), files(place));
+        String printed = backup(0, "save DIR/backups --keep 2").out();
+        assertTrue(printed.endsWith("\ndeleted " + first + "\n"), printed);
+        assertEquals(withChecksums(second, printed.split("[ ,]", -1)[1]), files(place));
+    }
+
+    @Test
+    void otherFilesStayAndTheRemainsOfAFailedUploadGo() throws IOException {
+        Files.createDirectory(place);
+        List<String> others = List.of("a.qs", "quorate-20200101T000000.000Z.qs.copy");
+        for (String name : others) Files.createFile(place.resolve(name));
+        Files.createFile(place.resolve("quorate-20200101T000000.000Z.qs"));
+        Files.createFile(place.resolve("quorate-20200102T000000.000Z.qs.part"));
+        assertEquals("{\"backups\":[]}\n", backup(0, "list DIR/backups -o json").out());
+        List<String> saved = withChecksums(save("--keep 1"));
+        assertEquals(Stream.concat(others.stream(), saved.stream()).toList(), files(place));
+    }
+
+    @Test
+    void aBackupFromTheFuturePushesOutNoOther() throws IOException {
+        String future = plant(Instant.now().plus(Duration.ofDays(1)));
+        String first = save("--keep 2");
+        String second = save("--keep 2");
+        assertEquals(withChecksums(first, second, future), files(place));
+    }
+
+    @Test
+    void aBackupThatMayLackWritesIsRefusedAndCostsNoOlderOne() {
+        String good = save("--keep 1");
+        cluster.depose();
+        assertSays("acknowledged writes may be missing", backup(1, "save DIR/backups --keep 1"));
+        assertEquals(withChecksums(good), files(place));
+    }
+
+    /** A disk that returns other bytes than it got, and then refuses to delete the file. */
+    private record Faulty(Destination real) implements Destination {
+        @Override
+        public Map<String, Long> list() throws IOException {
+            return real.list();
+        }
+
+        @Override
+        public void upload(String name, ScratchFile content) throws IOException {
+            real.upload(name, content);
+        }
+
+        @Override
+        public void download(String name, OutputStream out) throws IOException {
+            out.write(new byte[99]);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            throw new IOException("the disk is gone");
+        }
+    }
+
+    @Test
+    void anUploadThatReadsBackDifferentlyDoesNotCount() throws IOException {
+        String good = plant(Instant.now().minusSeconds(60));
+        var real = new DirectoryDestination(place);
+        var failed = assertThrows(IOException.class, () -> plant(new Faulty(real), Instant.now()));
+        assertTrue(failed.getMessage().endsWith("differs from what was sent"), failed::toString);
+        var listed = new BackupStore(real).list().stream().map(BackupStore.Entry::name);
+        assertEquals(List.of(good), listed.toList());
+    }
+
+    @Test
+    void fetchTakesTheNewestOrTheNamedBackup() throws IOException {
+        String first = save("--keep 2");
+        String second = save("--keep 2");
+        assertTrue(backup(0, "fetch DIR/backups DIR/new").out().contains(second));
+        assertTrue(backup(0, "fetch DIR/backups DIR/old --name " + first).out().contains(first));
+        assertEquals(-1, Files.mismatch(place.resolve(first), directory.resolve("old")));
+        for (Path file : List.of(place.resolve(first), directory.resolve("old"))) {
+            var readers = Files.getPosixFilePermissions(file);
+            assertEquals("rw-------", PosixFilePermissions.toString(readers));
+        }
+        assertSays("exists already", backup(1, "fetch DIR/backups DIR/old"));
+        assertSays("has no backup ../old", backup(1, "fetch DIR/backups DIR/x --name ../old"));
+    }
+
+    @Test
+    void aDamagedBackupIsNotFetched() throws IOException {
+        String name = plant(Instant.now());
+        assertSays("this is not a snapshot", backup(1, "fetch DIR/backups DIR/x"));
+        Files.write(place.resolve(name), new byte[99]);
+        assertSays("is damaged", backup(1, "fetch DIR/backups DIR/x"));
+        assertEquals(List.of("backups"), files(directory));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    2 | save DIR/b --keep 0                            | at least 1
+                    2 | save DIR/b --every 0s                          | at least 1s
+                    2 | save DIR/b --metrics-listen 127.0.0.1:1        | without --every
+                    2 | save DIR/b --every 1h --metrics-listen nowhere | nowhere
+                    2 | save gs://bucket/prod                          | DEST is a directory or
+                    2 | save s3:/bucket                                | DEST is a directory or
+                    2 | list s3://                                     | is not s3://BUCKET
+                    2 | fetch DIR DIR/x --identity DIR/none            | --identity names no file
+                    5 | save DIR/not/mounted                           | no such directory
+                    5 | list DIR/none                                  | no such directory
+                    1 | fetch DIR DIR/x                                | has no backup
+                    """)
+    void wrongInputIsNamedAndLeavesNothing(int code, String line, String words) {
+        assertSays(words, backup(code, line));
+        assertEquals(List.of(), files(directory));
+    }
+
+    @Test
+    void theTemporaryDirectoryMustExistAndStaysEmpty() throws IOException {
+        assertSays("cannot create a file in", backup(5, "save DIR/backups --temp-dir DIR/temp"));
+        Path temp = Files.createDirectory(directory.resolve("temp"));
+        save("--temp-dir DIR/temp");
+        assertEquals(List.of(), files(temp));
+    }
+
+    @Test
+    void aScheduleGoesOnFromTheNewestBackupAndRepeatsFailures() throws Exception {
+        Instant recent = Instant.now().minus(Duration.ofMinutes(30));
+        String name = plant(recent);
+        try (var schedule = new Schedule("--every 1h --metrics-listen")) {
+            schedule.await("timestamp_seconds " + recent.getEpochSecond() + "\n");
+            assertEquals("", schedule.end().out());
+        }
+        cluster.depose();
+        try (var schedule = new Schedule("--keep 1 --every 20m --metrics-listen")) {
+            schedule.await("\nquorate_backup_failures_total [1-9]");
+            assertEquals(withChecksums(name), files(place));
+            cluster.elect(cluster.member(1));
+            schedule.await("timestamp_seconds (?!" + recent.getEpochSecond() + ")\\d{10}\n");
+            KvctlRun ended = schedule.end();
+            assertTrue(ended.out().matches("saved .*\ndeleted " + name + "\n"), ended.out());
+            assertSays("nothing was saved; trying again in 1 s", ended);
+        }
+    }
+
+    @Test
+    void aScheduleWithoutItsPortDoesNotStart() throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            String listen = "--metrics-listen 127.0.0.1:" + taken.getLocalPort();
+            assertSays("cannot listen on", backup(5, "save DIR/backups --every 1h " + listen));
+        }
+    }
+
+    /** A {@code kvctl backup save} in the background. Its last option gets a free address. */
+    private final class Schedule implements AutoCloseable {
+
+        private final Interruption interruption = new Interruption();
+        private final String address = "127.0.0.1:" + FreePorts.take();
+        private final CompletableFuture<KvctlRun> ended;
+
+        Schedule(String options) {
+            String line = "save DIR/backups " + options + " " + address;
+            ended =
+                    CompletableFuture.supplyAsync(
+                            () -> backup(interruption, line), Thread::startVirtualThread);
+        }
+
+        /** Waits until the metrics contain a match of the pattern. */
+        void await(String pattern) {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            while (!metrics().matches("(?s).*" + pattern + ".*")) {
+                assertTrue(System.nanoTime() - deadline < 0, this::metrics);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            }
+        }
+
+        private String metrics() {
+            try (var page = URI.create("http://" + address + "/metrics").toURL().openStream()) {
+                return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+            } catch (IOException notYet) {
+                return notYet.toString();
+            }
+        }
+
+        KvctlRun end() throws Exception {
+            close();
+            KvctlRun ran = ended.get(60, TimeUnit.SECONDS);
+            assertEquals(0, ran.code(), ran.err());
+            return ran;
+        }
+
+        @Override
+        public void close() {
+            interruption.interrupt();
+        }
+    }
+}

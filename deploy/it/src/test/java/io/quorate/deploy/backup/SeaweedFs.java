@@ -1,0 +1,135 @@
+package io.quorate.deploy.backup;
+
+import io.quorate.deploy.harness.Polling;
+import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.testkit.process.FreePorts;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A real S3 server on loopback, with one bucket and one key. */
+final class SeaweedFs implements AutoCloseable {
+
+    static final String BUCKET = "backups";
+
+    private static final String KEY_ID = "test";
+    private static final String SECRET = "the-secret-of-a-test";
+    private static final String USERS =
+            """
+            {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+              "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+            """
+                    .formatted(KEY_ID, SECRET);
+
+    private final Path directory;
+    private final List<String> command = new ArrayList<>();
+    private final String endpoint;
+    private final S3Client s3;
+    private Process process;
+
+    SeaweedFs(Path directory) throws IOException {
+        // For a kvctl in this process, what AWS_EC2_METADATA_DISABLED is for one in its own.
+        System.setProperty("aws.disableEc2Metadata", "true");
+        this.directory = directory;
+        int port = FreePorts.take();
+        endpoint = "http://127.0.0.1:" + port;
+        command.add(RequiredTools.findFromConda("weed").toString());
+        command.addAll(List.of("server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1"));
+        command.addAll(List.of("-master.telemetry=false", "-master.peers=none"));
+        command.addAll(List.of("-master.electionTimeout=500ms", "-master.volumeSizeLimitMB=256"));
+        command.addAll(List.of("-volume.max=32", "-volume.minFreeSpace=0"));
+        command.addAll(List.of("-s3", "-s3.port=" + port, "-s3.port.iceberg=0"));
+        command.add("-s3.config=" + Files.writeString(directory.resolve("users.json"), USERS));
+        command.addAll(List.of("-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock"));
+        command.add("-s3.port.grpc=" + FreePorts.take());
+        for (String part : List.of("master", "volume", "filer")) {
+            command.add("-" + part + ".port=" + FreePorts.take());
+            command.add("-" + part + ".port.grpc=" + FreePorts.take());
+        }
+        var key = AwsBasicCredentials.create(KEY_ID, SECRET);
+        s3 =
+                S3Client.builder()
+                        .endpointOverride(URI.create(endpoint))
+                        .forcePathStyle(true)
+                        .region(Region.US_EAST_1)
+                        .credentialsProvider(StaticCredentialsProvider.create(key))
+                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                        .httpClientBuilder(UrlConnectionHttpClient.builder())
+                        .build();
+    }
+
+    /** Starts it, also after {@link #kill}, and waits until it stores objects. */
+    void start() throws IOException {
+        Path log = directory.resolve("log");
+        process =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(Redirect.appendTo(log.toFile()))
+                        .start();
+        Polling.await(
+                "SeaweedFS stores an object; see " + log,
+                () -> {
+                    if (!process.isAlive()) throw new AssertionError("it ended; see " + log);
+                    try {
+                        if (s3.listBuckets().buckets().isEmpty())
+                            s3.createBucket(its -> its.bucket(BUCKET));
+                        put("probe", "a probe");
+                        return true;
+                    } catch (SdkException notYet) {
+                        return false;
+                    }
+                });
+    }
+
+    /** What kvctl needs to reach it. */
+    Map<String, String> variables() {
+        return Map.of(
+                "AWS_ENDPOINT_URL_S3", endpoint,
+                "AWS_ENDPOINT_URL", endpoint,
+                "AWS_ACCESS_KEY_ID", KEY_ID,
+                "AWS_SECRET_ACCESS_KEY", SECRET,
+                "AWS_EC2_METADATA_DISABLED", "true");
+    }
+
+    void put(String key, String content) {
+        s3.putObject(its -> its.bucket(BUCKET).key(key), RequestBody.fromString(content));
+    }
+
+    List<String> keys(String prefix) {
+        var found = s3.listObjectsV2(its -> its.bucket(BUCKET).prefix(prefix)).contents();
+        return found.stream().map(S3Object::key).sorted().toList();
+    }
+
+    /** Whether an upload in parts has begun and not ended. */
+    boolean hasOpenUpload() {
+        return !s3.listMultipartUploads(its -> its.bucket(BUCKET)).uploads().isEmpty();
+    }
+
+    /** Sends SIGKILL, and waits for the end. */
+    void kill() {
+        if (process != null) process.destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void close() {
+        kill();
+        s3.close();
+    }
+}
