@@ -17,19 +17,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The metrics of a schedule, served in Prometheus' text format. Thread-safe. */
 final class BackupMetrics implements AutoCloseable {
 
-    private static final String PAGE =
-            """
-            # HELP quorate_backup_last_success_timestamp_seconds When the newest good backup began.
-            # TYPE quorate_backup_last_success_timestamp_seconds gauge
-            quorate_backup_last_success_timestamp_seconds %s
-            # HELP quorate_backup_interval_seconds The time between two backups.
-            # TYPE quorate_backup_interval_seconds gauge
-            quorate_backup_interval_seconds %s
-            # HELP quorate_backup_failures_total Attempts that failed.
-            # TYPE quorate_backup_failures_total counter
-            quorate_backup_failures_total %s
-            """;
-
     private final Duration interval;
     private final AtomicLong failures = new AtomicLong();
     private final Optional<HttpServer> server;
@@ -55,14 +42,28 @@ final class BackupMetrics implements AutoCloseable {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        String page = PAGE.formatted(newest.getEpochSecond(), interval.toSeconds(), failures.get());
-        byte[] bytes = page.getBytes(UTF_8);
+        byte[] bytes = page().getBytes(UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
             boolean isHead = exchange.getRequestMethod().equals("HEAD");
             exchange.sendResponseHeaders(200, isHead ? -1 : bytes.length);
             if (!isHead) exchange.getResponseBody().write(bytes);
         }
+    }
+
+    private String page() {
+        return """
+        # HELP quorate_backup_last_success_timestamp_seconds When the newest good backup began.
+        # TYPE quorate_backup_last_success_timestamp_seconds gauge
+        quorate_backup_last_success_timestamp_seconds %s
+        # HELP quorate_backup_interval_seconds The time between two backups.
+        # TYPE quorate_backup_interval_seconds gauge
+        quorate_backup_interval_seconds %s
+        # HELP quorate_backup_failures_total Attempts that failed.
+        # TYPE quorate_backup_failures_total counter
+        quorate_backup_failures_total %s
+        """
+                .formatted(newest.getEpochSecond(), interval.toSeconds(), failures.get());
     }
 
     /** Takes the time of the newest backup, or the epoch if there is none. */

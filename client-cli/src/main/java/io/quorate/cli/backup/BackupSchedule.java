@@ -37,8 +37,7 @@ record BackupSchedule(
         while (!command.interruption().await(wait)) {
             try {
                 wait = Collections.min(List.of(timeUntilDue(), WAIT_MAX));
-                if (wait.isPositive()) continue;
-                save.run();
+                if (!wait.isPositive()) save.run();
                 pause = PAUSE_MIN;
             } catch (Streams.BrokenStream broken) {
                 throw broken;

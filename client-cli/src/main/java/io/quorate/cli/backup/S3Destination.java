@@ -19,9 +19,15 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +37,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import javax.net.ssl.TrustManagerFactory;
 
 /** A prefix in an S3 bucket. Only this class needs the AWS SDK on the class path. */
 final class S3Destination implements Destination {
@@ -76,10 +84,14 @@ final class S3Destination implements Destination {
 
     /** What the variables leave open, the SDK looks up in {@code ~/.aws} and the machine's role. */
     private static S3Client client(Map<String, String> environment) {
+        var http = UrlConnectionHttpClient.builder();
+        first(environment, "AWS_CA_BUNDLE")
+                .map(S3Destination::trusting)
+                .ifPresent(trusted -> http.tlsTrustManagersProvider(trusted::getTrustManagers));
         // Many other servers refuse the SDK's newer checksums and its chunked encoding.
         S3ClientBuilder builder =
                 S3Client.builder()
-                        .httpClientBuilder(UrlConnectionHttpClient.builder())
+                        .httpClientBuilder(http)
                         .overrideConfiguration(its -> its.apiCallAttemptTimeout(REQUEST_TIME_MAX))
                         .serviceConfiguration(its -> its.chunkedEncodingEnabled(false))
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -100,6 +112,22 @@ final class S3Destination implements Destination {
                 .map(StaticCredentialsProvider::create)
                 .ifPresent(builder::credentialsProvider);
         return builder.build();
+    }
+
+    /** Trusts the certificates of a PEM file, as AWS's own tools do. The SDK for Java does not. */
+    private static TrustManagerFactory trusting(String file) {
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (var ca : CertificateFactory.getInstance("X.509").generateCertificates(in))
+                store.setCertificateEntry("ca-" + store.size(), ca);
+            var factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return factory;
+        } catch (IOException | GeneralSecurityException wrong) {
+            throw new IllegalArgumentException(
+                    "AWS_CA_BUNDLE: cannot read certificates from " + file, wrong);
+        }
     }
 
     private static Optional<AwsCredentials> credentials(Map<String, String> environment) {

@@ -237,7 +237,7 @@ final class BackupCommandTest {
 
     @Test
     void aScheduleWithoutItsPortDoesNotStart() throws IOException {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String listen = "--metrics-listen 127.0.0.1:" + taken.getLocalPort();
             assertSays("cannot listen on", backup(5, "save DIR/backups --every 1h " + listen));
         }

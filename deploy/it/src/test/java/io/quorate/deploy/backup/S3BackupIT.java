@@ -112,7 +112,18 @@ class S3BackupIT {
         assertSays("InvalidAccessKeyId", saveWith("AWS_ACCESS_KEY_ID", "wrong").expect(5));
         assertSays("set both", saveWith("AWS_SECRET_ACCESS_KEY", "").expect(2));
         assertSays("must be a URL", saveWith("AWS_ENDPOINT_URL_S3", "127.0.0.1:1").expect(2));
+        assertSays("cannot read certificates", saveWith("AWS_CA_BUNDLE", "none.crt").expect(2));
         assertEquals(List.of(), server.keys("wrong"));
+    }
+
+    @Test
+    @Order(2)
+    void aServerWithAPrivateCaNeedsTheBundle() {
+        Map<String, String> variables = variables();
+        variables.put("AWS_ENDPOINT_URL", server.httpsEndpoint());
+        kvctl(variables, "backup", "save", "s3://backups").expect(0);
+        variables.remove("AWS_CA_BUNDLE");
+        assertSays("PKIX", kvctl(variables, "backup", "list", "s3://backups").expect(5));
     }
 
     @Test
@@ -165,8 +176,10 @@ class S3BackupIT {
         String place = "s3://backups/prod";
         storeMoreThanOnePart();
         String address = "127.0.0.1:" + FreePorts.take();
-        String line = "backup save %s --every 3s --keep 4 --encrypt-to %s --metrics-listen %s";
-        String[] words = line.formatted(place, key.recipient(), address).split(" ");
+        String[] words =
+                "backup save %s --every 3s --keep 4 --encrypt-to %s --metrics-listen %s"
+                        .formatted(place, key.recipient(), address)
+                        .split(" ");
         List<String> older;
         long acknowledged;
         ProgramResult ended;
@@ -175,7 +188,7 @@ class S3BackupIT {
             var schedule = RunningProgram.start("kvctl", variables(), new byte[0], words);
             try {
                 Polling.await("a first backup", () -> metrics.metric(LAST_SUCCESS) > 0);
-                var often = Duration.ofMillis(5);
+                var often = Duration.ofMillis(40);
                 assertTrue(Polling.within(Duration.ofMinutes(2), often, server::hasOpenUpload));
                 server.kill();
                 Polling.await("a failure", () -> metrics.metric(FAILURES) > 0);

@@ -1,5 +1,6 @@
 package io.quorate.deploy.backup;
 
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.testkit.process.FreePorts;
@@ -39,7 +40,12 @@ final class SeaweedFs implements AutoCloseable {
 
     private final Path directory;
     private final List<String> command = new ArrayList<>();
+
+    /** It makes these whatever its options say, and leaves them behind when it is killed. */
+    private final List<Path> sockets = new ArrayList<>();
+
     private final String endpoint;
+    private final String httpsEndpoint;
     private final S3Client s3;
     private Process process;
 
@@ -48,19 +54,25 @@ final class SeaweedFs implements AutoCloseable {
         System.setProperty("aws.disableEc2Metadata", "true");
         this.directory = directory;
         int port = FreePorts.take();
+        int httpsPort = FreePorts.take();
+        httpsEndpoint = "https://127.0.0.1:" + httpsPort;
         endpoint = "http://127.0.0.1:" + port;
+        String certificates = directory.resolve("certs").toString();
+        InProcessKvctl.kvctl("", "cert", "dev", certificates, "s3=127.0.0.1").expect(0);
         command.add(RequiredTools.findFromConda("weed").toString());
         command.addAll(List.of("server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1"));
         command.addAll(List.of("-master.telemetry=false", "-master.peers=none"));
         command.addAll(List.of("-master.electionTimeout=500ms", "-master.volumeSizeLimitMB=256"));
         command.addAll(List.of("-volume.max=32", "-volume.minFreeSpace=0"));
-        command.addAll(List.of("-s3", "-s3.port=" + port, "-s3.port.iceberg=0"));
+        command.addAll(List.of("-s3", "-s3.port.iceberg=0", "-s3.port.https=" + httpsPort));
+        command.addAll(List.of("-s3.cert.file=certs/s3/tls.crt", "-s3.key.file=certs/s3/tls.key"));
         command.add("-s3.config=" + Files.writeString(directory.resolve("users.json"), USERS));
         command.addAll(List.of("-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock"));
-        command.add("-s3.port.grpc=" + FreePorts.take());
-        for (String part : List.of("master", "volume", "filer")) {
-            command.add("-" + part + ".port=" + FreePorts.take());
-            command.add("-" + part + ".port.grpc=" + FreePorts.take());
+        for (String part : List.of("master", "volume", "filer", "s3")) {
+            int grpc = FreePorts.take();
+            command.add("-" + part + ".port=" + (part.equals("s3") ? port : FreePorts.take()));
+            command.add("-" + part + ".port.grpc=" + grpc);
+            sockets.add(Path.of("/tmp/seaweedfs-" + part + "-grpc-" + grpc + ".sock"));
         }
         var key = AwsBasicCredentials.create(KEY_ID, SECRET);
         s3 =
@@ -77,12 +89,11 @@ final class SeaweedFs implements AutoCloseable {
     /** Starts it, also after {@link #kill}, and waits until it stores objects. */
     void start() throws IOException {
         Path log = directory.resolve("log");
-        process =
-                new ProcessBuilder(command)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(Redirect.appendTo(log.toFile()))
-                        .start();
+        var builder = new ProcessBuilder(command).directory(directory.toFile());
+        // By default a bucket gets seven volumes, of which the second waits for 15 seconds.
+        builder.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1");
+        builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
+        process = builder.start();
         Polling.await(
                 "SeaweedFS stores an object; see " + log,
                 () -> {
@@ -98,14 +109,25 @@ final class SeaweedFs implements AutoCloseable {
                 });
     }
 
-    /** What kvctl needs to reach it. */
+    String httpsEndpoint() {
+        return httpsEndpoint;
+    }
+
+    /** What kvctl needs to reach it. TLS is left off, because it is slow in the JVMs of tests. */
     Map<String, String> variables() {
         return Map.of(
-                "AWS_ENDPOINT_URL_S3", endpoint,
-                "AWS_ENDPOINT_URL", endpoint,
-                "AWS_ACCESS_KEY_ID", KEY_ID,
-                "AWS_SECRET_ACCESS_KEY", SECRET,
-                "AWS_EC2_METADATA_DISABLED", "true");
+                "AWS_ENDPOINT_URL_S3",
+                "",
+                "AWS_ENDPOINT_URL",
+                endpoint,
+                "AWS_CA_BUNDLE",
+                directory.resolve("certs/s3/ca.crt").toString(),
+                "AWS_ACCESS_KEY_ID",
+                KEY_ID,
+                "AWS_SECRET_ACCESS_KEY",
+                SECRET,
+                "AWS_EC2_METADATA_DISABLED",
+                "true");
     }
 
     void put(String key, String content) {
@@ -128,8 +150,9 @@ final class SeaweedFs implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         kill();
         s3.close();
+        for (Path socket : sockets) Files.deleteIfExists(socket);
     }
 }
