@@ -1187,3 +1187,68 @@ tests:
       - expr: 'ALERTS{alertname="QuorateKeyspaceNearQuota", alertstate="firing"}'
         eval_time: 5m
         exp_samples: []
+  - name: QuorateBackupTooOld is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_backup_last_success_timestamp_seconds{job="any", instance="b1"}'
+        values: "60+0x40"
+      - series: 'quorate_backup_interval_seconds{job="any", instance="b1"}'
+        values: "600+0x40"
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 35m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateBackupTooOld", alertstate="firing", job="any", severity="critical"}'
+            value: 1
+  # The clock of a test begins at 0, so here a negative time stands for the 0 of "never".
+  - name: QuorateBackupTooOld is raised if there never was a backup
+    interval: 1m
+    input_series:
+      - series: 'quorate_backup_last_success_timestamp_seconds{job="any", instance="b1"}'
+        values: "-1800000000+0x20"
+      - series: 'quorate_backup_interval_seconds{job="any", instance="b1"}'
+        values: "86400+0x20"
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 16m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateBackupTooOld", alertstate="firing", job="any", severity="critical"}'
+            value: 1
+  - name: QuorateBackupTooOld is raised if the schedule has vanished
+    interval: 1m
+    input_series:
+      - series: 'quorate_backup_last_success_timestamp_seconds{job="any", instance="b1"}'
+        values: "60 60 stale"
+      - series: 'quorate_backup_interval_seconds{job="any", instance="b1"}'
+        values: "86400 86400 stale"
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateBackupTooOld", alertstate="firing", job="any", severity="critical"}'
+            value: 1
+  - name: QuorateBackupTooOld is raised if the schedule never answered
+    interval: 1m
+    input_series:
+      - series: 'up{job="quorate-backup", instance="b1"}'
+        values: "0+0x20"
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 16m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateBackupTooOld", alertstate="firing", job="quorate-backup", severity="critical"}'
+            value: 1
+  - name: QuorateBackupTooOld is not raised, also after the schedule has moved
+    interval: 1m
+    input_series:
+      - series: 'quorate_backup_last_success_timestamp_seconds{job="any", instance="b1"}'
+        values: "60 60 stale"
+      - series: 'quorate_backup_interval_seconds{job="any", instance="b1"}'
+        values: "600 600 stale"
+      - series: 'quorate_backup_last_success_timestamp_seconds{job="any", instance="b2"}'
+        values: "_x3 60+0x7 660+0x9 1260+0x9 1860+0x9"
+      - series: 'quorate_backup_interval_seconds{job="any", instance="b2"}'
+        values: "_x3 600+0x37"
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 35m

@@ -68,7 +68,7 @@ groups:
           summary: "{{ $labels.instance }} has lost its data directory and takes no part in the cluster"
       - alert: QuorateMemberDown
         expr: >-
-          up{job=~".*quorate.*"} == 0
+          up{job=~".*quorate.*", job!~".*quorate.*backup.*"} == 0
           or (up == 0 and on (job, instance) last_over_time({__name__=~"quorate_server_(info|has_leader)"}[1d]))
         for: 30s
         labels:
@@ -377,3 +377,16 @@ groups:
           severity: info
         annotations:
           summary: "The members have run different versions for an hour"
+      # The newest backup is late or there is none, the schedule has vanished, or it does not answer.
+      - alert: QuorateBackupTooOld
+        expr: >-
+          count by (job, namespace) (
+            time() - quorate_backup_last_success_timestamp_seconds > 1.5 * quorate_backup_interval_seconds
+            or (last_over_time(quorate_backup_interval_seconds[7d])
+              unless on (job, namespace) quorate_backup_interval_seconds)
+            or up{job=~".*quorate.*backup.*"} == 0)
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The last good backup is too old, there is none, or the schedule of backups is down"

@@ -11,3 +11,7 @@ scrape_configs:
     metrics_path: /metrics
     static_configs:
       - targets: ["n1:7301", "n2:7301", "n3:7301"]
+  # `kvctl backup save --every`. Only deploy/compose/backup.yml adds this file.
+  - job_name: quorate-backup
+    file_sd_configs:
+      - files: [backup-target.yml]
