@@ -17,6 +17,10 @@ LABEL org.opencontainers.image.title="Quorate" \
     org.opencontainers.image.version="${VERSION}" \
     org.opencontainers.image.licenses="Apache-2.0"
 
+# `kvctl backup --encrypt-to` runs age. A base image that has it needs no network here.
+RUN command -v age || { apt-get update -q \
+    && apt-get install -q -y --no-install-recommends age && rm -rf /var/lib/apt/lists/*; }
+
 # The ids are fixed, so that a volume belongs to the same user under every image.
 RUN groupadd --system --gid 7101 quorate \
     && useradd --system --uid 7101 --gid quorate --home-dir /var/lib/quorate --shell /usr/sbin/nologin quorate \

@@ -12,6 +12,7 @@
 # The nodes reach each other on port 7201 of their own network, over TCP and UDP.
 #
 # --profile observe adds Prometheus (127.0.0.1:9090) and Grafana with a dashboard (127.0.0.1:3000).
+# deploy/compose/backup.yml adds scheduled backups.
 version: "3.8"
 
 x-node: &node

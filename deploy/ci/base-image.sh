@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Makes the base image where no registry is reached: a minimal Debian by debootstrap, under the tag
 # that the Dockerfile asks for. As root, or with sudo that asks nothing. Does nothing if it is there.
+# It has age, so that `docker build` needs no network. One that was made without age is replaced.
 # Without a tag as its argument, it makes the builder image too, which docker-compose.yml needs.
 set -euo pipefail
 
@@ -14,7 +15,11 @@ fi
 tag=$1
 mirror=${DEBIAN_MIRROR-} # debootstrap has one of its own
 
-if docker image inspect "$tag" >/dev/null 2>&1; then exit 0; fi
+# `docker import` leaves a comment, and an image of a registry has another or none.
+if comment=$(docker image inspect --format '{{.Comment}}' "$tag" 2>/dev/null); then
+    if [[ $comment != Imported* ]]; then exit 0; fi
+    if docker run --rm --network none "$tag" age --version >/dev/null 2>&1; then exit 0; fi
+fi
 
 as_root=()
 if [[ $(id -u) != 0 ]]; then as_root=(sudo -n); fi
@@ -28,7 +33,8 @@ root=$(mktemp -d)
 trap '"${as_root[@]}" rm -rf -- "$root"' EXIT
 echo "Making $tag by debootstrap"
 # shellcheck disable=SC2086
-"${as_root[@]}" /usr/sbin/debootstrap --variant=minbase bookworm "$root/debian" $mirror >"$root/log" 2>&1 || {
+"${as_root[@]}" /usr/sbin/debootstrap --variant=minbase --include=age bookworm "$root/debian" $mirror \
+    >"$root/log" 2>&1 || {
     tail -n 20 -- "$root/log" >&2
     exit 1
 }

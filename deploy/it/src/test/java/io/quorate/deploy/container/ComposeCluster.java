@@ -48,6 +48,13 @@ final class ComposeCluster implements AutoCloseable {
                 name, Image.VERSION, List.of(Image.CONTEXT.resolve("compose/tls.yml")));
     }
 
+    /** Starts the service of {@code backup.yml} with these variables. */
+    void addBackups(Map<String, String> variables) {
+        files.add(Image.CONTEXT.resolve("compose/backup.yml"));
+        environment.putAll(variables);
+        compose("up", "--no-build", "--no-deps", "--detach", "backup").orFail();
+    }
+
     private ComposeCluster(String name, String version, List<Path> overrides) {
         files.addAll(overrides);
         environment.put("KVD_HTTP_TLS", "both");

@@ -1,14 +1,18 @@
 package io.quorate.deploy.container;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The cluster of {@code deploy/compose/tls.yml}. */
+import java.util.Map;
+
+/** The cluster of {@code deploy/compose/tls.yml}, and its backups. */
 @WithDocker
 @Timeout(600)
 class ComposeTlsIT {
@@ -29,6 +33,24 @@ class ComposeTlsIT {
             }
             InProcessKvctl.kvctl(cluster.endpoints(), "get", "greeting", "--timeout", "1s")
                     .expect(3);
+            savesAnEncryptedBackup(cluster);
         }
+    }
+
+    /** {@code deploy/compose/backup.yml}, with the image's own age. */
+    private static void savesAnEncryptedBackup(ComposeCluster cluster) {
+        String newKey = "age-keygen 2>/dev/null | age-keygen -y";
+        String recipient = cluster.exec("n1", "sh", "-c", newKey).orFail().output();
+        cluster.addBackups(
+                Map.of(
+                        "QUORATE_BACKUP_DEST", "/var/lib/quorate/backups",
+                        "QUORATE_BACKUP_TLS_DIR", "/etc/quorate/root",
+                        "QUORATE_BACKUP_OPTIONS", "--encrypt-to " + recipient.strip(),
+                        "AWS_EC2_METADATA_DISABLED", "true"));
+        Eventually.holds(
+                () -> {
+                    String log = cluster.compose("logs", "backup").orFail().output();
+                    assertTrue(log.contains(".qs.age, revision "), log);
+                });
     }
 }
