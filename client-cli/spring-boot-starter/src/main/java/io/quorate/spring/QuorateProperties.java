@@ -55,7 +55,7 @@ record QuorateProperties(
         require(
                 user.isEmpty() == (password.isEmpty() && passwordFile.isEmpty()),
                 "quorate.user goes together with quorate.password or quorate.password-file");
-        if (!apiKeyFile.isEmpty()) return Optional.of(Credentials.apiKeyFile(Path.of(apiKeyFile)));
+        if (!apiKeyFile.isEmpty()) return Optional.of(Credentials.tokenFile(Path.of(apiKeyFile)));
         if (user.isEmpty()) return Optional.empty();
         return Optional.of(
                 password.isEmpty()
