@@ -1,8 +1,26 @@
-# Runs three nodes, each on its own volume. Run `kubectl apply -f quorate.yaml`, then
-#
-#   kubectl exec quorate-0 -- kvctl put greeting 'hello, world'
-#
-# Build the image from deploy/Dockerfile, and push it to the registry of your cluster.
+# Generated from deploy/helm/quorate by deploy/helm/manifests.sh.
+# docs/operators/kubernetes.md says how to use it.
+---
+# Keeps a drain of machines from stopping a majority of the nodes.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorate
+  labels: {app.kubernetes.io/name: quorate}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorate}
+---
+# The member id of each pod that has joined the cluster later. It stays as long as the volumes.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: quorate-members
+  labels: {app.kubernetes.io/name: quorate}
+  annotations: {helm.sh/resource-policy: keep}
+data: {}
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,17 +46,6 @@ spec:
   selector: {app.kubernetes.io/name: quorate}
   ports:
     - {name: clients, port: 7101, targetPort: clients}
----
-# Keeps a drain of machines from stopping a majority of the nodes.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: quorate
-  labels: {app.kubernetes.io/name: quorate}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: quorate}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -90,6 +97,27 @@ spec:
       containers:
         - name: kvd
           image: quorate:0.4.0
+          # It needs no privilege, and writes only to its volumes.
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          command:
+            - sh
+            - -ec
+            - |
+              # A pod with an entry in the ConfigMap joins under that id. Its volume may hold the data of a
+              # removed member, so each id has its own directory.
+              if [ -e "/etc/quorate/members/$KVD_ID" ]; then
+                  export KVD_ADVERTISE_PEER="$KVD_ID.$SERVICE:7201" KVD_JOIN="$SERVICE-client:7101"
+                  KVD_ID=$(cat "/etc/quorate/members/$KVD_ID")
+                  export KVD_DATA_DIR="$KVD_DATA_DIR/$KVD_ID"
+                  unset KVD_INITIAL_CLUSTER
+              fi
+              # The pod has no label for its zone before Kubernetes 1.35.
+              [ -n "${KVD_ZONE-}" ] || unset KVD_ZONE
+              exec kvd "$@"
+            - kvd
           ports:
             - {name: clients, containerPort: 7101}
             # The members also probe each other over UDP on this port, so a NetworkPolicy should allow
@@ -110,14 +138,16 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: KVD_ADVERTISE_CLIENT
               value: $(KVD_ID).quorate.$(POD_NAMESPACE).svc:7101
-            # Without TLS, the HTTP API answers only to names that it knows.
-            - name: KVD_HTTP_HOSTS
-              value: quorate-client,quorate-client.$(POD_NAMESPACE),quorate-client.$(POD_NAMESPACE).svc,quorate-client.$(POD_NAMESPACE).svc.cluster.local
-            # Past versions of keys stay this long. Without a limit they fill the volume.
-            - name: KVD_HISTORY_KEEP
-              value: 24h
             - name: KVCTL_ENDPOINTS
               value: quorate-0.quorate:7101,quorate-1.quorate:7101,quorate-2.quorate:7101
+            - name: KVD_CLUSTER_NAME
+              value: quorate
+            - name: KVD_HISTORY_KEEP
+              value: 24h
+            - name: KVD_HTTP_HOSTS
+              value: quorate-client,quorate-client.$(POD_NAMESPACE),quorate-client.$(POD_NAMESPACE).svc,quorate-client.$(POD_NAMESPACE).svc.cluster.local
+            - name: SERVICE
+              value: quorate
           # A start can take minutes, because the node may replay its journal.
           startupProbe:
             httpGet: {path: /livez, port: http}
@@ -135,18 +165,19 @@ spec:
             httpGet: {path: /readyz/any, port: http}
             periodSeconds: 2
             timeoutSeconds: 3
-          # The kernel kills a container that passes its memory limit. This one fits kvd's default
-          # memory, so raise it with the heap or the caches. A CPU limit would delay heartbeats.
+          # Raise the memory limit with the heap or the caches. A CPU limit would delay heartbeats.
           resources:
-            requests: {cpu: 500m, memory: 768Mi}
-            limits: {memory: 1Gi}
-          # kvd needs no privilege, and writes only to its volume.
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 500m
+              memory: 768Mi
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
+            - {name: members, mountPath: /etc/quorate/members, readOnly: true}
+      volumes:
+        - name: members
+          configMap: {name: quorate-members}
   volumeClaimTemplates:
     - metadata:
         name: data

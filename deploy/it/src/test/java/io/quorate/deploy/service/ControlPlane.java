@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Kubernetes' own API server on loopback, with the controllers of StatefulSets and
+ * Kubernetes' own API server on loopback, with the controllers of StatefulSets, Jobs and
  * PodDisruptionBudgets. It has no kubelet, so no container runs.
  */
 final class ControlPlane implements AutoCloseable {
@@ -112,7 +112,7 @@ final class ControlPlane implements AutoCloseable {
         start(
                 "kube-controller-manager",
                 "--kubeconfig=" + kubeconfig,
-                "--controllers=statefulset,disruption",
+                "--controllers=statefulset,disruption,job",
                 "--leader-elect=false",
                 "--secure-port=0");
     }

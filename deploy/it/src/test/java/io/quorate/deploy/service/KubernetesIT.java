@@ -6,14 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.SystemCommands;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,14 +25,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The manifest for Kubernetes: known to its schema, and true to itself and to the image. */
+/** Checks the chart and the manifests from it, without an API server. */
 class KubernetesIT {
 
     private static final Path DEPLOY = Distribution.home().getParent().getParent();
     private static final Path FILE = DEPLOY.resolve("kubernetes/quorate.yaml");
+    private static final String CHART = DEPLOY.resolve("helm/quorate").toString();
 
     private final Manifests manifests = Manifests.of(FILE);
     private final StatefulSet set = manifests.all(StatefulSet.class).getFirst();
@@ -67,49 +69,55 @@ class KubernetesIT {
     }
 
     @Test
-    void theMembersAreThePodsByTheNamesThatTheHeadlessServiceGivesThem() {
-        Service headless =
-                manifests.all(Service.class).stream()
-                        .filter(service -> "None".equals(service.getSpec().getClusterIP()))
-                        .findFirst()
-                        .orElseThrow();
-        String service = headless.getMetadata().getName();
-        assertEquals(service, set.getSpec().getServiceName());
+    void theHeadlessServiceNamesPodsThatAreNotReady() {
+        Service headless = manifests.all(Service.class).getFirst();
+        assertEquals("None", headless.getSpec().getClusterIP());
+        assertEquals(headless.getMetadata().getName(), set.getSpec().getServiceName());
         assertEquals(true, headless.getSpec().getPublishNotReadyAddresses());
-        String name = set.getMetadata().getName();
-        List<String> hosts =
-                IntStream.range(0, set.getSpec().getReplicas())
-                        .mapToObj(i -> name + "-" + i + "." + service)
-                        .toList();
-        String members =
-                hosts.stream()
-                        .map(host -> host.substring(0, host.indexOf('.')) + "=" + host + ":7201")
-                        .collect(Collectors.joining(","));
-        String clients = hosts.stream().map(h -> h + ":7101").collect(Collectors.joining(","));
-        assertEquals(members, environment("KVD_INITIAL_CLUSTER").getValue());
-        assertEquals(clients, environment("KVCTL_ENDPOINTS").getValue());
-        assertEquals(
-                "metadata.name", environment("KVD_ID").getValueFrom().getFieldRef().getFieldPath());
     }
 
     @Test
-    void aMemberTellsClientsANameThatResolvesInEveryNamespace() {
-        var pod = Map.of("metadata.name", "quorate-1", "metadata.namespace", "storage");
-        EnvVar advertised = environment("KVD_ADVERTISE_CLIENT");
-        String address = advertised.getValue();
-        for (EnvVar earlier : kvd.getEnv().subList(0, kvd.getEnv().indexOf(advertised))) {
-            if (earlier.getValueFrom() == null) continue;
-            String field = earlier.getValueFrom().getFieldRef().getFieldPath();
-            address = address.replace("$(" + earlier.getName() + ")", pod.get(field));
+    void theManifestsAreGeneratedFromTheChart(@TempDir Path fresh) throws IOException {
+        RequiredTools.findFromConda("helm");
+        SystemCommands.run(DEPLOY.resolve("helm/manifests.sh").toString(), fresh.toString());
+        for (String file : List.of("quorate.yaml", "tls/quorate.yaml")) {
+            assertEquals(
+                    Files.readString(fresh.resolve(file)),
+                    Files.readString(DEPLOY.resolve("kubernetes").resolve(file)),
+                    "run deploy/helm/manifests.sh");
         }
-        assertEquals("quorate-1." + set.getSpec().getServiceName() + ".storage.svc:7101", address);
     }
 
-    private EnvVar environment(String name) {
-        return kvd.getEnv().stream()
-                .filter(v -> v.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
+    @Test
+    void theChartPassesLint() {
+        SystemCommands.run(helm("lint", "--strict", CHART, "--set", KubernetesChartIT.EVERYTHING));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    size=10                              | size
+                    size=1                               | at least initialSize
+                    replicas=5                           | replicas
+                    storage.size=20GB                    | storage
+                    users.enabled=true                   | needs tls.enabled
+                    users.grants.shop={read}             | needs users.enabled
+                    memberIds.other-1=other-1-b          | no pod has the name other-1
+                    memberIds.quorate-1=quorate-2        | must begin with quorate-1-
+                    env.KVD_INITIAL_CLUSTER=a            | the chart sets KVD_INITIAL_CLUSTER
+                    backup.every=daily                   | every
+                    backup.s3.url=s3://bucket            | both url and secret
+                    """)
+    void aWrongValueIsRefused(String value, String message) {
+        String said = SystemCommands.fails(helm("template", "quorate", CHART, "--set", value));
+        assertTrue(said.substring(said.indexOf("Error: ")).contains(message), said);
+    }
+
+    private static List<String> helm(String... arguments) {
+        String helm = RequiredTools.findFromConda("helm").toString();
+        return Stream.concat(Stream.of(helm), Stream.of(arguments)).toList();
     }
 
     @Test

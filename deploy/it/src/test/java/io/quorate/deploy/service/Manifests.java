@@ -1,5 +1,6 @@
 package io.quorate.deploy.service;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -33,9 +34,14 @@ record Manifests(List<Object> objects) {
 
     private static final Map<String, Class<?>> KINDS =
             Map.of(
-                    "v1 Service", Service.class,
-                    "policy/v1 PodDisruptionBudget", PodDisruptionBudget.class,
-                    "apps/v1 StatefulSet", StatefulSet.class);
+                    "v1 ConfigMap",
+                    ConfigMap.class,
+                    "v1 Service",
+                    Service.class,
+                    "policy/v1 PodDisruptionBudget",
+                    PodDisruptionBudget.class,
+                    "apps/v1 StatefulSet",
+                    StatefulSet.class);
 
     /** The objects of a file. */
     static Manifests of(Path file) {
