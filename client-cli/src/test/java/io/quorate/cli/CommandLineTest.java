@@ -85,7 +85,7 @@ final class CommandLineTest {
         "gte, get",
         "set, put",
         "del, delete",
-        "ls, range",
+        "list, ls",
         "keys, range --keys-only",
         "move-leader, transfer-leader",
         "members, member list"
