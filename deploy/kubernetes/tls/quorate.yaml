@@ -297,6 +297,7 @@ spec:
     - quorate-client
     - quorate-client.default
     - quorate-client.default.svc
+    - quorate-client.default.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {"name":"quorate"}
@@ -317,6 +318,7 @@ spec:
     - quorate-client
     - quorate-client.default
     - quorate-client.default.svc
+    - quorate-client.default.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {"name":"quorate"}
@@ -337,6 +339,7 @@ spec:
     - quorate-client
     - quorate-client.default
     - quorate-client.default.svc
+    - quorate-client.default.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {"name":"quorate"}

@@ -21,6 +21,27 @@
     {{- fail (printf "memberIds: the id of %s must begin with %s-" $pod $pod) -}}
   {{- end -}}
 {{- end -}}
+{{- $known := (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-members")).data | default dict -}}
+{{- $ordinal := print $name "-" -}}
+{{- /* An install runs no drain, so it must not leave members of a kept cluster without a pod. */ -}}
+{{- range $pod, $id := $known -}}
+  {{- if and $.Release.IsInstall (ge (trimPrefix $ordinal $pod | int) (int $.Values.size)) -}}
+    {{- fail (printf "the kept cluster has the member %s: install it with its last size" $id) -}}
+  {{- end -}}
+{{- end -}}
+{{- /* A pod with a new id starts empty, so the others must be a majority. */ -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+  {{- $running := int .spec.replicas -}}
+  {{- $replaced := 0 -}}
+  {{- range $pod, $id := $.Values.memberIds -}}
+    {{- if and (lt (trimPrefix $ordinal $pod | int) $running) (ne $id (get $known $pod)) -}}
+      {{- $replaced = add1 $replaced -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if or (gt $replaced 1) (and $replaced (lt $running 3)) -}}
+    {{- fail "memberIds: replace one member at a time, in a cluster of at least three" -}}
+  {{- end -}}
+{{- end -}}
 {{- range $variable, $_ := .Values.env -}}
   {{- if regexMatch "^KVD_(ID|INITIAL_CLUSTER|JOIN|CLUSTER_NAME|ADVERTISE_PEER|(CLIENT|PEER|HTTP)_LISTEN)$" $variable -}}
     {{- fail (printf "env: the chart sets %s" $variable) -}}

@@ -36,6 +36,8 @@ spec:
     matchLabels: {app.kubernetes.io/name: {{ $name }}-backup}
   endpoints:
     - port: metrics
+      # The alerts know the schedule by this name, whatever the release is called.
+      relabelings: [{targetLabel: job, replacement: quorate-backup-{{ $name }}}]
 {{- end }}
 {{- if .Values.monitoring.rules }}
 ---

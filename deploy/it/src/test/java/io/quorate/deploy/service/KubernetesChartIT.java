@@ -148,9 +148,17 @@ class KubernetesChartIT {
                     "1 quorate-0 quorate-1-b quorate-2-r5\n",
                     pods.exec("quorate-2", read).expect(0).text());
 
-            ProgramResult refused = pods.await(inProject(helm(UPGRADE + "--set initialSize=1")));
-            assertTrue(refused.err().contains("initialSize cannot change"), refused::toString);
+            assertRefused(pods, "--set initialSize=1", "initialSize cannot change");
+            String two = "memberIds.quorate-0=quorate-0-c,memberIds.quorate-1=quorate-1-c";
+            assertRefused(pods, "--set size=3," + two, "one member at a time");
+            run(helm("uninstall quorate"));
+            assertRefused(pods, "--install --set size=2", "has the member quorate-2-r5");
         }
+    }
+
+    private static void assertRefused(Kubelet pods, String arguments, String why) {
+        ProgramResult refused = pods.await(inProject(helm(UPGRADE + arguments)));
+        assertTrue(refused.err().contains(why), refused::toString);
     }
 
     /** Without a drain, the only copy of the keyspace carts would go with its pod. */
