@@ -48,9 +48,6 @@
     <!-- It may lag behind gRPC, whose binaries are published late. Its code runs on newer runtimes. -->
     <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <!-- Generated code refuses a runtime that is older than its protoc, and Spring Boot gives an
-         application the runtime that it manages. This is that of Spring Boot 4.1. -->
-    <protoc.version>4.34.2</protoc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>

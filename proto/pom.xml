@@ -39,16 +39,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protoc.version}</protocVersion>
-          <!-- protoc cannot read the descriptor.proto of a newer runtime. -->
-          <ignoreProjectDependencies>true</ignoreProjectDependencies>
-          <importDependencies>
-            <importDependency>
-              <groupId>com.google.protobuf</groupId>
-              <artifactId>protobuf-java</artifactId>
-              <version>${protoc.version}</version>
-            </importDependency>
-          </importDependencies>
+          <protocVersion>${protobuf.version}</protocVersion>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
