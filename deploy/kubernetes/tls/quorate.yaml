@@ -297,7 +297,6 @@ spec:
     - quorate-client
     - quorate-client.default
     - quorate-client.default.svc
-    - quorate-client.default.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {"name":"quorate"}
@@ -318,7 +317,6 @@ spec:
     - quorate-client
     - quorate-client.default
     - quorate-client.default.svc
-    - quorate-client.default.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {"name":"quorate"}
@@ -339,7 +337,6 @@ spec:
     - quorate-client
     - quorate-client.default
     - quorate-client.default.svc
-    - quorate-client.default.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {"name":"quorate"}

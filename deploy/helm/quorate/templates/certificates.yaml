@@ -54,7 +54,6 @@ spec:
     - {{ $name }}-client
     - {{ $name }}-client.{{ $.Release.Namespace }}
     - {{ $name }}-client.{{ $.Release.Namespace }}.svc
-    - {{ $name }}-client.{{ $.Release.Namespace }}.svc.cluster.local
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   issuerRef: {{ $issuer }}
