@@ -15,7 +15,15 @@ public final class AuthorizationHeader {
 
     private static final String SCHEME = "Bearer ";
 
+    /** The longest value of the header. */
+    public static final int TEXT_BYTES_MAX = SCHEME.length() + TOKEN_BYTES_MAX;
+
     private AuthorizationHeader() {}
+
+    /** Whether the header can carry a secret: one word of printable ASCII characters. */
+    public static boolean canCarry(String secret) {
+        return !secret.isEmpty() && secret.chars().allMatch(its -> its >= '!' && its <= '~');
+    }
 
     /** The value of the authorization header that carries this secret. */
     public static String text(String secret) {

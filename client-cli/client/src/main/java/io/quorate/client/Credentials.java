@@ -8,7 +8,6 @@ import io.quorate.wire.SecretFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * How a client proves who its user is: by a password, an API key or a token. A client with a user's
@@ -18,9 +17,6 @@ public final class Credentials {
 
     /** The longest password that the servers accept. An API key is shorter. */
     private static final int SECRET_BYTES_MAX = 1_024;
-
-    /** The syntax of an API key: printable ASCII without spaces, as a header requires. */
-    private static final Pattern API_KEY = Pattern.compile("[!-~]+");
 
     final Login login;
 
@@ -88,7 +84,7 @@ public final class Credentials {
 
     private static Credentials apiKey(String source, String key) {
         checkSize("an API key", key.length(), AuthorizationHeader.TOKEN_BYTES_MAX);
-        if (!API_KEY.matcher(key).matches()) {
+        if (!AuthorizationHeader.canCarry(key)) {
             throw new IllegalArgumentException(
                     source + "an API key is one word of printable ASCII characters");
         }

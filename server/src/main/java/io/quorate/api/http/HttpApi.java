@@ -48,9 +48,7 @@ interface HttpApi {
     static Optional<String> header(HttpRequest request, String name) {
         String value = request.headers().get(name);
         if (value == null) return Optional.empty();
-        if (value.length()
-                        > AuthorizationHeader.text("").length()
-                                + AuthorizationHeader.TOKEN_BYTES_MAX
+        if (value.length() > AuthorizationHeader.TEXT_BYTES_MAX
                 || !value.chars().allMatch(its -> its >= ' ' && its <= '~'))
             throw HttpRefusal.invalid("the header " + name + " is no short ASCII text");
         return Optional.of(value);

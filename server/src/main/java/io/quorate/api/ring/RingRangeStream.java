@@ -159,7 +159,7 @@ final class RingRangeStream {
         return firsts;
     }
 
-    /** A page may end within a folder that is not listed, if its keys so far were deleted. */
+    /** Skips only a folder that is listed. A page of tombstones may end within another one. */
     private Optional<Bytes> resumeAt(Bytes next) {
         if (folders.isOff()) return Optional.of(next);
         return folders.resumeAt(unlisted).map(first -> first.compareTo(next) > 0 ? first : next);

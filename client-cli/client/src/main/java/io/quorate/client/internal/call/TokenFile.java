@@ -26,7 +26,7 @@ public final class TokenFile {
     public static String read(Path file) {
         String token =
                 SecretFile.read(file, "a secret", AuthorizationHeader.TOKEN_BYTES_MAX).strip();
-        if (token.matches("[!-~]+")) return token;
+        if (AuthorizationHeader.canCarry(token)) return token;
         throw new IllegalArgumentException(
                 file + ": an API key is one word of printable ASCII characters, and so is a token");
     }
