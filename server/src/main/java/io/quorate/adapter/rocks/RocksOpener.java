@@ -68,7 +68,7 @@ final class RocksOpener {
                 families.add(new ColumnFamilyDescriptor(name(family), tuning.family(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        DBOptions options = tuning.database();
+        DBOptions options = tuning.database(directory);
         RocksDB db;
         try {
             db = openFunction.open(options, directory.toString(), families, handles);

@@ -2,6 +2,7 @@ package io.quorate.adapter.rocks;
 
 import io.quorate.core.store.ColumnFamily;
 
+import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
@@ -12,8 +13,8 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Priority;
-import org.rocksdb.RocksObject;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -63,7 +64,7 @@ final class RocksTuning implements AutoCloseable {
     /** One table cache shard only, because RocksDB rounds the open-file limit up for each shard. */
     private static final int TABLE_CACHE_SHARD_BITS = 0;
 
-    private final List<RocksObject> owned = new ArrayList<>();
+    private final List<AbstractNativeReference> owned = new ArrayList<>();
     private final RocksLimits limits;
     private final RocksBudget budget;
     private final RocksBudget.Memory memory;
@@ -78,7 +79,7 @@ final class RocksTuning implements AutoCloseable {
         return budget;
     }
 
-    DBOptions database() {
+    DBOptions database(Path directory) {
         Env.getDefault().incBackgroundThreadsIfNeeded(RocksLimits.COMPACTION_THREADS, Priority.LOW);
         DBOptions options = own(new DBOptions());
         options.setCreateIfMissing(true)
@@ -98,8 +99,7 @@ final class RocksTuning implements AutoCloseable {
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setKeepLogFileNum(4)
-                .setMaxLogFileSize(4 << 20)
+                .setLogger(own(new RocksLogger(directory)))
                 .setManifestPreallocationSize(MANIFEST_STEP_BYTES)
                 .setMaxManifestFileSize(16 << 20);
         return options;
@@ -154,14 +154,14 @@ final class RocksTuning implements AutoCloseable {
         return table;
     }
 
-    private <T extends RocksObject> T own(T object) {
+    private <T extends AbstractNativeReference> T own(T object) {
         owned.add(object);
         return object;
     }
 
     @Override
     public void close() {
-        for (RocksObject object : owned.reversed()) object.close();
+        for (AbstractNativeReference object : owned.reversed()) object.close();
         budget.releaseMemory();
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
+import org.slf4j.LoggerFactory;
 
 import java.io.BufferedReader;
 import java.io.File;
@@ -84,7 +85,7 @@ class RocksCrashTest {
 
     /** Where these classes came from, whoever loaded them. */
     private static String classPath() {
-        return Stream.of(RocksCrashTest.class, RocksStore.class, RocksDB.class)
+        return Stream.of(RocksCrashTest.class, RocksStore.class, RocksDB.class, LoggerFactory.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString())
                 .collect(Collectors.joining(File.pathSeparator));

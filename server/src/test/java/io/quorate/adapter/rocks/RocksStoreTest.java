@@ -3,6 +3,10 @@ package io.quorate.adapter.rocks;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
@@ -12,11 +16,13 @@ import io.quorate.core.store.StoreContract;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The store on RocksDB keeps the contract, and says clearly why it cannot be opened. */
 class RocksStoreTest extends StoreContract {
@@ -84,6 +90,30 @@ class RocksStoreTest extends StoreContract {
             }
         }
         assertRefused(".sst");
+    }
+
+    @Test
+    void whatRocksDbWarnsOfIsInTheNodesLogWithTheDirectory() throws IOException {
+        var logger = (Logger) LoggerFactory.getLogger(RocksLogger.class);
+        var lines = new ConcurrentLinkedQueue<String>();
+        var appender =
+                new AppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent line) {
+                        lines.add(line.getFormattedMessage());
+                    }
+                };
+        appender.start();
+        logger.addAppender(appender);
+        try {
+            saysThatItIsCorruptWithoutOneOfItsTables();
+        } finally {
+            logger.detachAppender(appender);
+        }
+        String start = "RocksDB in " + directory;
+        assertTrue(
+                lines.stream().anyMatch(line -> line.startsWith(start) && line.contains(".sst")),
+                lines::toString);
     }
 
     @Test
