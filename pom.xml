@@ -48,6 +48,9 @@
     <!-- It may lag behind gRPC, whose binaries are published late. Its code runs on newer runtimes. -->
     <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
     <protobuf.version>4.37.1</protobuf.version>
+    <!-- Generated code refuses a runtime that is older than its protoc, and Spring Boot gives an
+         application the runtime that it manages. This is that of Spring Boot 4.2. -->
+    <protoc.version>4.36.2</protoc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -570,6 +573,47 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
+          <configuration>
+            <protocVersion>${protoc.version}</protocVersion>
+            <binaryMavenPlugins>
+              <binaryMavenPlugin>
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${protoc-gen-grpc-java.version}</version>
+                <options>@generated=omit</options>
+              </binaryMavenPlugin>
+            </binaryMavenPlugins>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- From 4.37 on, protoc writes a public class InternalDescriptors for each file. 0.3.0 has these
+             classes, and code that is generated from a program's own files may use them. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+          <executions>
+            <execution>
+              <id>add-internal-descriptors</id>
+              <phase>process-sources</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <replace dir="${project.build.directory}/generated-sources/protobuf" encoding="UTF-8"
+                           token="// @@protoc_insertion_point(outer_class_scope)"
+                           value="public static final class InternalDescriptors { public static final com.google.protobuf.Descriptors.FileDescriptor descriptor = getDescriptor(); }"/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -12,10 +12,6 @@
   <artifactId>shop</artifactId>
   <version>1</version>
 
-  <properties>
-    <protobuf-java.version>4.37.1</protobuf-java.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -24,8 +24,8 @@ import java.util.Optional;
 
 /**
  * A Spring Boot application outside the checkout, with one dependency and two lines of settings. It
- * has no Actuator, and runs on the gRPC that Spring Boot manages, which is older than ours. The
- * same run of Maven tests {@code @ServiceConnection}.
+ * has no Actuator, and runs on the gRPC and protobuf that Spring Boot manages, which are older than
+ * ours. The same run of Maven tests {@code @ServiceConnection}.
  */
 @EmbeddedNodes
 @Timeout(900)
