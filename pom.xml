@@ -86,6 +86,8 @@
          half of their processor time. A long campaign sets -Djit.level=4. -->
     <jit.level>1</jit.level>
     <jit.options></jit.options>
+    <!-- The JDK's tools start with a heap of 8 MiB, and would collect garbage until it has grown. -->
+    <javac.heap>1g</javac.heap>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
   </properties>
 
@@ -542,7 +544,11 @@
             <failOnWarnings>true</failOnWarnings>
             <detectLinks>false</detectLinks>
             <quiet>true</quiet>
-            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+              <option>-J-Xms${javac.heap}</option>
+            </additionalJOptions>
           </configuration>
           <executions>
             <execution>
@@ -627,7 +633,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms${javac.heap}</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -49,7 +49,8 @@
           <compilerArgs combine.self="override">
             <arg>-Xlint:none</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms${javac.heap}</arg>
           </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>
