@@ -17,7 +17,6 @@ import io.quorate.v1.CreatePlacedKeyspaceRequest;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.KeyspaceResponse;
-import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
@@ -264,14 +263,7 @@ public final class Keyspaces {
                                 request,
                                 response -> Reply.of(response.getHeader(), response))
                         .await();
-        io.quorate.v1.Keyspace keyspace = made.value().getKeyspace();
-        var route =
-                KeyspaceRoute.newBuilder()
-                        .setKeyspace(keyspace.getName())
-                        .setGroup(keyspace.getGroup())
-                        .setQuorum(keyspace.hasRing())
-                        .setPartitioning(keyspace.getPartitioning())
-                        .build();
+        var route = Routes.routeOf(made.value().getKeyspace());
         client.execute(() -> client.core.routes.learn(route));
         return state(made.value());
     }

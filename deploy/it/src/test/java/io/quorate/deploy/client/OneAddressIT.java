@@ -10,6 +10,9 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
+import io.quorate.client.Partitioning;
+import io.quorate.client.Pipeline;
+import io.quorate.client.Placement;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
@@ -24,10 +27,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 
-/** kvctl behind a forwarded port: it reaches one member, which holds no copy of a ring. */
+/**
+ * kvctl and the Java client behind a forwarded port. They reach one member, which lacks some data.
+ */
 @Timeout(240)
 @EmbeddedNodes
 class OneAddressIT {
@@ -84,6 +92,50 @@ class OneAddressIT {
                             client.keyspace(name).get(KEY).kv().orElseThrow().value());
                 }
             }
+        }
+    }
+
+    @Test
+    void aClientWhoseCallsAreForwardedFindsPartitionsWhileOneIsDown() {
+        String nowhere = "127.0.0.1:" + FreePorts.take();
+        try (var cluster =
+                        LocalCluster.startedWithStableLeader(
+                                "one-address-partitions", 3, "--advertise-client", nowhere);
+                KvClient all = LongTimeoutClient.of(cluster.endpoints())) {
+            cluster.awaitNewestVersion();
+            cluster.kvctl(0, "keyspace", "create", "split", "--partitions", "3", "--copies", "1");
+            Partitioning partitioning = all.keyspaces().partitioning("split").orElseThrow();
+            List<KvdNode> followers = new ArrayList<>(cluster.nodes());
+            followers.remove(cluster.awaitLeader());
+            String port = followers.getFirst().clientAddress();
+            Placement.Group own =
+                    all.placement().status().groupsOn(followers.getFirst().id()).getFirst();
+            Bytes key =
+                    IntStream.iterate(0, i -> i + 1)
+                            .mapToObj(i -> Bytes.utf8("key" + i))
+                            .filter(
+                                    its ->
+                                            partitioning.firstGroup() + partitioning.of(its)
+                                                    == own.number())
+                            .findFirst()
+                            .orElseThrow();
+            assertFinds(port, partitioning, key);
+            followers.getLast().kill();
+            assertFinds(port, partitioning, key);
+        }
+    }
+
+    private static void assertFinds(String port, Partitioning partitioning, Bytes key) {
+        try (KvClient client = LongTimeoutClient.of(port)) {
+            // From this write on, the client has its calls forwarded, and so the lookup of a route.
+            client.put(KEY, KEY);
+            assertEquals(
+                    Optional.of(partitioning.count()),
+                    client.keyspaces().partitioning("split").map(Partitioning::count));
+            try (Pipeline pipeline = client.keyspace("split").pipeline()) {
+                pipeline.put(key, key).join();
+            }
+            client.keyspace("split").exactlyOnce().put(key, key);
         }
     }
 }

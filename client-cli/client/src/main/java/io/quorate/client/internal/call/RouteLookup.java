@@ -1,6 +1,7 @@
 package io.quorate.client.internal.call;
 
 import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Failure;
@@ -13,6 +14,7 @@ import io.quorate.v1.KeyspaceResponse;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.RequestContext;
+import io.quorate.wire.GroupHeader;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -52,6 +54,17 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
         asBackground();
     }
 
+    /**
+     * Names the metadata group. Otherwise a member that forwards calls would pass the lookup to the
+     * keyspace's own groups, and it would fail while one partition is down.
+     */
+    @Override
+    Metadata headers(long nowNanos) {
+        Metadata headers = super.headers(nowNanos);
+        headers.put(GroupHeader.KEY, Integer.toString(Floors.FIRST_GROUP));
+        return headers;
+    }
+
     @Override
     protected DescribeKeyspaceRequest request() {
         boolean searchesOn =
@@ -86,9 +99,7 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
 
     @Override
     protected void succeeded() {
-        var keyspace = response.getKeyspace();
-        var route = KeyspaceRoute.newBuilder().setGroup(keyspace.getGroup());
-        found.accept(core.routes.groupOf(route.setQuorum(keyspace.hasRing()).build()));
+        found.accept(core.routes.groupOf(Routes.routeOf(response.getKeyspace())));
     }
 
     /**

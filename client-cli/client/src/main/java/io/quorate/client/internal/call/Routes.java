@@ -5,6 +5,7 @@ import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
 import io.quorate.client.internal.Log;
 import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.Keyspace;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.wire.Partitioner;
 
@@ -44,6 +45,16 @@ public final class Routes {
     /** The group number in a response, where 0 (unset) means group 1. */
     public static int groupNumber(int number) {
         return Math.max(number, Floors.FIRST_GROUP);
+    }
+
+    /** The route to a keyspace that a member has described. */
+    public static KeyspaceRoute routeOf(Keyspace keyspace) {
+        return KeyspaceRoute.newBuilder()
+                .setKeyspace(keyspace.getName())
+                .setGroup(keyspace.getGroup())
+                .setQuorum(keyspace.hasRing())
+                .setPartitioning(keyspace.getPartitioning())
+                .build();
     }
 
     public GroupHandle group(int number) {
