@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -17,6 +19,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The content of a PEM file (RFC 7468). Text between its blocks is ignored. {@code path} is the
@@ -98,6 +103,21 @@ public record PemFile(Path path, String text) {
         }
         if (all.isEmpty()) throw problem("holds no certificate in PEM format");
         return all;
+    }
+
+    /** Trust managers that take only the CAs in this file. */
+    public TrustManager[] trustManagers() throws CertificateFileException {
+        List<X509Certificate> cas = certificates();
+        try {
+            var store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (X509Certificate ca : cas) store.setCertificateEntry("ca" + store.size(), ca);
+            var factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return factory.getTrustManagers();
+        } catch (GeneralSecurityException | IOException refused) {
+            throw problem("cannot be used: " + refused.getMessage());
+        }
     }
 
     /** The file's private key, which must match the first certificate in {@code chain}. */

@@ -1,5 +1,8 @@
 package io.quorate.cli.backup;
 
+import io.quorate.wire.CertificateFileException;
+import io.quorate.wire.PemFile;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -19,15 +22,10 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +36,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 
 /** A prefix in an S3 bucket. Only this class needs the AWS SDK on the class path. */
 final class S3Destination implements Destination {
@@ -87,7 +85,7 @@ final class S3Destination implements Destination {
         var http = UrlConnectionHttpClient.builder();
         first(environment, "AWS_CA_BUNDLE")
                 .map(S3Destination::trusting)
-                .ifPresent(trusted -> http.tlsTrustManagersProvider(trusted::getTrustManagers));
+                .ifPresent(trusted -> http.tlsTrustManagersProvider(() -> trusted));
         // Many other servers refuse the SDK's newer checksums and its chunked encoding.
         S3ClientBuilder builder =
                 S3Client.builder()
@@ -115,18 +113,12 @@ final class S3Destination implements Destination {
     }
 
     /** Trusts the certificates of a PEM file, as AWS's own tools do. The SDK for Java does not. */
-    private static TrustManagerFactory trusting(String file) {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (var ca : CertificateFactory.getInstance("X.509").generateCertificates(in))
-                store.setCertificateEntry("ca-" + store.size(), ca);
-            var factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            return factory;
-        } catch (IOException | GeneralSecurityException wrong) {
+    private static TrustManager[] trusting(String file) {
+        try {
+            return PemFile.read(Path.of(file)).trustManagers();
+        } catch (CertificateFileException wrong) {
             throw new IllegalArgumentException(
-                    "AWS_CA_BUNDLE: cannot read certificates from " + file, wrong);
+                    "AWS_CA_BUNDLE: cannot read certificates: " + wrong.getMessage(), wrong);
         }
     }
 

@@ -3,10 +3,7 @@ package io.quorate.adapter.tls;
 import io.quorate.wire.CertificateFileException;
 import io.quorate.wire.PemFile;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -15,7 +12,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /** The CAs of one file. The JDK verifies chains; this class says in plain words why one fails. */
@@ -31,18 +27,8 @@ record TrustedCas(Path file, Instant firstExpiry, X509TrustManager verifier) {
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
     static TrustedCas of(PemFile file) throws CertificateFileException {
-        List<X509Certificate> cas = file.certificates();
-        try {
-            var store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (X509Certificate ca : cas) store.setCertificateEntry("ca" + store.size(), ca);
-            var factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            var verifier = (X509TrustManager) factory.getTrustManagers()[0];
-            return new TrustedCas(file.path(), expiry(cas), verifier);
-        } catch (GeneralSecurityException | IOException refused) {
-            throw file.problem("cannot be used: " + refused.getMessage());
-        }
+        var verifier = (X509TrustManager) file.trustManagers()[0];
+        return new TrustedCas(file.path(), expiry(file.certificates()), verifier);
     }
 
     boolean hasKeyOf(X509Certificate certificate) {

@@ -9,17 +9,13 @@ import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
 
 import io.quorate.wire.AuthorizationHeader;
+import io.quorate.wire.PemFile;
 import io.quorate.wire.SecretFile;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.text.ParseException;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +24,6 @@ import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /** The public keys of an identity provider, by their ids and thumbprints (RFC 7638). Immutable. */
 public record ProviderKeys(Map<String, JWK> byThumbprint) {
@@ -91,17 +86,8 @@ public record ProviderKeys(Map<String, JWK> byThumbprint) {
     }
 
     private static SSLSocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        try (InputStream pem = Files.newInputStream(ca)) {
-            for (Certificate its :
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem))
-                store.setCertificateEntry("ca" + store.size(), its);
-        }
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, PemFile.read(ca).trustManagers(), null);
         return context.getSocketFactory();
     }
 

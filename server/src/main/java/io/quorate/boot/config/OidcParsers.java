@@ -4,6 +4,7 @@ import static io.quorate.boot.config.InvalidSettingException.invalid;
 
 import io.quorate.auth.oidc.OidcSettings;
 import io.quorate.auth.oidc.RoleRule;
+import io.quorate.core.command.AccountLimits;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -17,7 +18,8 @@ import java.util.regex.Pattern;
 /** Parses the settings of single sign-on. */
 final class OidcParsers {
 
-    private static final Pattern RULE = Pattern.compile("(\\p{Alnum}[\\w.@-]{0,63}):([^=]+)=(.+)");
+    private static final Pattern RULE =
+            Pattern.compile("(" + AccountLimits.NAME + "):([^=]+)=(.+)");
 
     private OidcParsers() {}
 

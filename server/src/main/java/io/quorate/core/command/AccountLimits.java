@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Validates changes of users and roles before they are proposed. */
-final class AccountLimits {
+public final class AccountLimits {
 
     /**
      * The pattern of valid names. It allows only ASCII, so no Unicode look-alikes, and nothing that
      * needs quoting in logs, headers or markup.
      */
-    private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
+    public static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
 
     private static final String FINGERPRINT = "[0-9a-f]{64}";
 
