@@ -147,6 +147,23 @@
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <!-- The operations campaign uses the same identity provider. -->
+          <execution>
+            <id>test-provider</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- A build without tests still has to resolve this jar. -->
+              <skip>false</skip>
+              <archive combine.self="override"/>
+              <includes>
+                <include>io/quorate/boot/TestProvider*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -52,6 +52,14 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- For its identity provider. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -25,13 +25,13 @@ import java.util.function.Supplier;
 
 /** An OpenID Connect provider on loopback, with one key at a time. Thread-safe. */
 @SuppressWarnings("JavaUtilDate")
-final class TestProvider implements AutoCloseable {
+public final class TestProvider implements AutoCloseable {
 
     private final HttpServer server;
     private volatile ECKey key = newKey();
     private volatile boolean isDown;
 
-    TestProvider() throws IOException, JOSEException {
+    public TestProvider() throws IOException, JOSEException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(
                 "/.well-known/openid-configuration",
@@ -55,7 +55,7 @@ final class TestProvider implements AutoCloseable {
         return new ECKeyGenerator(Curve.P_256).keyID(UUID.randomUUID().toString()).generate();
     }
 
-    String issuer() {
+    public String issuer() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
@@ -76,7 +76,7 @@ final class TestProvider implements AutoCloseable {
     }
 
     /** The claims of a valid token. */
-    JWTClaimsSet.Builder claims(String subject, String... groups) {
+    public JWTClaimsSet.Builder claims(String subject, String... groups) {
         return new JWTClaimsSet.Builder()
                 .issuer(issuer())
                 .audience("quorate")
@@ -89,7 +89,7 @@ final class TestProvider implements AutoCloseable {
         return Date.from(Instant.now().plusSeconds(seconds));
     }
 
-    String sign(JWTClaimsSet.Builder claims) throws JOSEException {
+    public String sign(JWTClaimsSet.Builder claims) throws JOSEException {
         return sign(claims, key);
     }
 

@@ -60,7 +60,7 @@ final class BalancedCluster implements AutoCloseable {
         directory = Distribution.freshDirectory(name);
         network = new BalancerNetwork(access);
         client = LongTimeoutClient.of(network.address());
-        users = new ClusterUsers(client, network.address());
+        users = new ClusterUsers(client, network.address(), directory);
     }
 
     /** An id that the cluster has never had. */
@@ -73,6 +73,7 @@ final class BalancedCluster implements AutoCloseable {
         machines.add(
                 new OperatedMember(
                         id, new MemberDisk(name, ++disks), directory, network::advertised));
+        users.memberFlags().forEach(machines.getLast()::addClusterFlags);
         return machines.getLast();
     }
 
@@ -201,6 +202,7 @@ final class BalancedCluster implements AutoCloseable {
     public void close() {
         client.close();
         machines.forEach(OperatedMember::close);
+        users.close();
         network.close();
     }
 }

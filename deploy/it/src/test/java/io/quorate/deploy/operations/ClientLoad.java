@@ -40,7 +40,7 @@ final class ClientLoad implements AutoCloseable {
     /** For how many rounds in a row no call of a caller may fail, before the keyspaces serve. */
     private static final int CLEAN_ROUNDS = 2;
 
-    private static final String KEYS = "key/";
+    static final String KEYS = "key/";
 
     private final String address;
     private final Supplier<KvClient.Builder> clients;

@@ -3,6 +3,9 @@ package io.quorate.deploy.operations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.nimbusds.jose.JOSEException;
+
+import io.quorate.boot.TestProvider;
 import io.quorate.client.Bytes;
 import io.quorate.client.Credentials;
 import io.quorate.client.Grant;
@@ -15,6 +18,10 @@ import io.quorate.deploy.chaos.TestUsers;
 import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.TestCertificates;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +29,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The users of a cluster with TLS. The load is the user {@code app}, with a password or an API key.
- * {@code guest} may only observe. The operator is root, by its certificate. For one thread.
+ * The users of a cluster with TLS. The load is the user {@code app}, with a password or an API key,
+ * or a user of an identity provider with the same role. {@code guest} may only observe. The
+ * operator is root, by its certificate. For one thread.
  */
-final class ClusterUsers {
+final class ClusterUsers implements AutoCloseable {
 
     /** The name of the tenant's user and of its home. */
     static final String TENANT = "tenant";
@@ -38,14 +46,43 @@ final class ClusterUsers {
 
     private final KvClient root;
     private final String address;
+    private final TestProvider provider;
+    private final Path tokenFile;
     private Optional<String> appKey = Optional.empty();
     private Optional<String> guestKey = Optional.empty();
     private int keys;
     private int clients;
 
-    ClusterUsers(KvClient root, String address) {
+    ClusterUsers(KvClient root, String address, Path directory) {
         this.root = root;
         this.address = address;
+        tokenFile = directory.resolve("app.token");
+        try {
+            provider = new TestProvider();
+        } catch (IOException | JOSEException failed) {
+            throw new AssertionError(failed);
+        }
+        renewToken();
+    }
+
+    /** The flags with which a member trusts the identity provider. */
+    List<String> memberFlags() {
+        if (!TestCertificates.isOn() || !OperatedMember.isThisBuild()) return List.of();
+        return List.of(
+                "--oidc-issuer=" + provider.issuer(),
+                "--oidc-audience=quorate",
+                "--oidc-roles=" + APP + ":groups=apps");
+    }
+
+    /** Replaces the token's file, as Kubernetes does. A token lasts an hour. */
+    private void renewToken() {
+        Path next = tokenFile.resolveSibling("next.token");
+        try {
+            Files.writeString(next, provider.sign(provider.claims("web", "apps")));
+            Files.move(next, tokenFile, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException | JOSEException failed) {
+            throw new AssertionError(failed);
+        }
     }
 
     void turnOn() {
@@ -79,16 +116,15 @@ final class ClusterUsers {
                 .toList();
     }
 
-    /** For a client of the load. Every second one signs in with the password. */
+    /** For a client of the load. The clients take each kind of credentials in turn. */
     KvClient.Builder app() {
         var builder = TestCertificates.clientBuilder();
-        return appKey.map(
-                        key ->
-                                builder.credentials(
-                                        clients++ % 2 == 0
-                                                ? Credentials.password(APP, PASSWORD)
-                                                : Credentials.apiKey(key)))
-                .orElse(builder);
+        if (appKey.isEmpty()) return builder;
+        List<Credentials> kinds = new ArrayList<>();
+        kinds.add(Credentials.password(APP, PASSWORD));
+        kinds.add(Credentials.apiKey(appKey.get()));
+        if (OperatedMember.isThisBuild()) kinds.add(Credentials.tokenFile(tokenFile));
+        return builder.credentials(kinds.get(clients++ % kinds.size()));
     }
 
     /**
@@ -133,9 +169,10 @@ final class ClusterUsers {
         }
     }
 
-    /** No operation may open a keyspace to the guest. */
+    /** No operation may open a keyspace to the guest. The load goes on with a new token. */
     void check() {
         if (guestKey.isEmpty()) return;
+        renewToken();
         try (var guest = guest()) {
             for (KeyspaceKind kind : KeyspaceKind.operated()) assertDenied(guest, kind);
         }
@@ -162,5 +199,10 @@ final class ClusterUsers {
             case SET -> keyspace.addElement(key, key);
             default -> keyspace.put(key, key);
         }
+    }
+
+    @Override
+    public void close() {
+        provider.close();
     }
 }

@@ -175,14 +175,21 @@ final class Operator {
         for (KeyspaceKind kind : KeyspaceKind.operated()) configure(cluster, kind);
     }
 
-    /** Every second backup is a directory. */
+    /** Backups are in turn a directory, a file from a destination of backups, and a file. */
     private Path saveBackup() {
-        boolean isDirectory = ++backups % 2 == 1;
-        Path backup = cluster.directory.resolve("backup-" + backups + (isDirectory ? "" : ".qs"));
+        Path backup = cluster.directory.resolve("backup-" + ++backups);
+        Path destination = cluster.directory.resolve("backups");
+        String snapshot = "snapshot save --up-to-date ";
         String save =
-                "snapshot save --up-to-date --timeout 3m " + (isDirectory ? "--directory " : "");
-        ProgramResult saved = cluster.kvctl(save + backup).expect(0);
+                switch (backups % 3) {
+                    case 1 -> snapshot + "--directory " + backup;
+                    case 2 -> "backup save --keep 1 " + destination;
+                    default -> snapshot + backup;
+                };
+        ProgramResult saved = cluster.kvctl(save + " --timeout 3m").expect(0);
         assertTrue(saved.took().toMinutes() < 3, "the backup waited for a member that is away");
+        if (save.startsWith("backup"))
+            cluster.kvctl("backup fetch " + destination + " " + backup).expect(0);
         return backup;
     }
 

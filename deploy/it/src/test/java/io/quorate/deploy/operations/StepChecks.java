@@ -1,10 +1,16 @@
 package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.Bytes;
 import io.quorate.client.GroupStatus;
+import io.quorate.client.KvClient;
+import io.quorate.client.ListQuery;
+import io.quorate.client.ListResult;
 import io.quorate.client.Placement;
+import io.quorate.client.RangeQuery;
 import io.quorate.client.Ring;
 import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.LoadThrottle;
@@ -52,7 +58,25 @@ final class StepChecks implements AutoCloseable {
                     Eventually.holds(this::health);
                     Eventually.holds(this::alerts);
                 });
+        if (OperatedMember.isThisBuild()) load.paused(() -> Eventually.holds(this::folders));
         load.paused(() -> cluster.network.withFirewallOpen(this::fromInside));
+    }
+
+    /** A listing has the folders of exactly the keys that a range has. Each caller has one. */
+    private void folders() {
+        Bytes prefix = Bytes.utf8(ClientLoad.KEYS);
+        for (KeyspaceKind kind : KeyspaceKind.operated()) {
+            if (kind.isDataType()) continue;
+            KvClient keyspace = cluster.client.keyspace(kind.keyspace());
+            List<ListResult.Entry> expected =
+                    keyspace.range(RangeQuery.prefix(prefix)).kvs().stream()
+                            .map(kv -> kv.key().text().orElseThrow().replaceFirst("[^/]*$", ""))
+                            .distinct()
+                            .map(folder -> new ListResult.Entry(Bytes.utf8(folder), true))
+                            .toList();
+            assertFalse(expected.isEmpty(), kind::keyspace);
+            assertEquals(expected, keyspace.list(ListQuery.of(prefix)).entries(), kind::keyspace);
+        }
     }
 
     private void fromInside() {
