@@ -2,6 +2,7 @@ package io.quorate.client.internal.call;
 
 import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Floors;
 import io.quorate.client.core.Routing;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.wire.Address;
@@ -118,7 +119,19 @@ public final class GroupHandle {
     Metadata leadersHeaders(long nowNanos) {
         long clusterId = routing.clusterId();
         return withEpoch(
-                routing.isHandedOn(nowNanos) ? groupHeaders(clusterId) : directHeaders(clusterId));
+                routing.isHandedOn(nowNanos)
+                        ? forwardedHeaders(clusterId)
+                        : directHeaders(clusterId));
+    }
+
+    /**
+     * Headers that name even the metadata group. Otherwise a member would route the call by its
+     * keyspace, and the client would not learn the keyspace's group or its partitions.
+     */
+    private Metadata forwardedHeaders(long clusterId) {
+        Metadata headers = groupHeaders(clusterId);
+        if (number == Floors.FIRST_GROUP) headers.put(GroupHeader.KEY, Integer.toString(number));
+        return headers;
     }
 
     /** The headers that name the group of a call, and its cluster once that is known. */

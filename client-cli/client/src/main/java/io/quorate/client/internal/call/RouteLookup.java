@@ -1,7 +1,6 @@
 package io.quorate.client.internal.call;
 
 import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Failure;
@@ -14,7 +13,6 @@ import io.quorate.v1.KeyspaceResponse;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.RequestContext;
-import io.quorate.wire.GroupHeader;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -52,17 +50,6 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
         this.found = found;
         this.failed = failed;
         asBackground();
-    }
-
-    /**
-     * Names the metadata group. Otherwise a member that forwards calls would pass the lookup to the
-     * keyspace's own groups, and it would fail while one partition is down.
-     */
-    @Override
-    Metadata headers(long nowNanos) {
-        Metadata headers = super.headers(nowNanos);
-        headers.put(GroupHeader.KEY, Integer.toString(Floors.FIRST_GROUP));
-        return headers;
     }
 
     @Override
