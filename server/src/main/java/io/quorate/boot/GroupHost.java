@@ -68,6 +68,9 @@ final class GroupHost {
      */
     private final Set<GroupId> closedLogs = new TreeSet<>();
 
+    /** Why the last attempt failed, so that retries do not repeat it in the log. */
+    private String lastRefusal = "";
+
     GroupHost(NodeContext node) {
         this.node = node;
         this.replicas = node.threads().replicas();
@@ -134,8 +137,11 @@ final class GroupHost {
             if (!closeUnregistered(RETRY_DELAY, Flush.FIRST) || !deleteEnded()) scheduleRetry();
             releaseDescriptors();
             openNew();
+            lastRefusal = "";
         } catch (IOException refused) {
-            LOG.error("cannot store or close a group, and tries again: {}", refused.toString());
+            if (!lastRefusal.equals(refused.toString()))
+                LOG.error("cannot store or close a group, and tries again: {}", refused.toString());
+            lastRefusal = refused.toString();
             scheduleRetry();
         } catch (JournalCorruptException | RuntimeException | Error failure) {
             if (!thread.isShutdown()) node.fatal().accept(failure);

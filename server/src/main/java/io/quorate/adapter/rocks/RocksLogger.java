@@ -15,17 +15,20 @@ final class RocksLogger extends org.rocksdb.Logger {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksLogger.class);
 
-    private final Path directory;
+    /** The log limits the rate of each format, so no store's warnings hide another one's error. */
+    private final String warningFormat;
+
+    private final String errorFormat;
 
     RocksLogger(Path directory) {
         super(InfoLogLevel.WARN_LEVEL);
-        this.directory = directory;
+        warningFormat = "RocksDB in " + directory + " warns: {}";
+        errorFormat = "RocksDB in " + directory + " failed: {}";
     }
 
     @Override
     protected void log(InfoLogLevel level, String message) {
-        if (level == InfoLogLevel.WARN_LEVEL) LOG.warn("RocksDB in {}: {}", directory, message);
-        else if (level != InfoLogLevel.HEADER_LEVEL)
-            LOG.error("RocksDB in {}: {}", directory, message);
+        if (level == InfoLogLevel.WARN_LEVEL) LOG.warn(warningFormat, message);
+        else if (level != InfoLogLevel.HEADER_LEVEL) LOG.error(errorFormat, message);
     }
 }

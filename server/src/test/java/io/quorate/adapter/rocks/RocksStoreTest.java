@@ -95,12 +95,12 @@ class RocksStoreTest extends StoreContract {
     @Test
     void whatRocksDbWarnsOfIsInTheNodesLogWithTheDirectory() throws IOException {
         var logger = (Logger) LoggerFactory.getLogger(RocksLogger.class);
-        var lines = new ConcurrentLinkedQueue<String>();
+        var lines = new ConcurrentLinkedQueue<ILoggingEvent>();
         var appender =
                 new AppenderBase<ILoggingEvent>() {
                     @Override
                     protected void append(ILoggingEvent line) {
-                        lines.add(line.getFormattedMessage());
+                        lines.add(line);
                     }
                 };
         appender.start();
@@ -110,9 +110,11 @@ class RocksStoreTest extends StoreContract {
         } finally {
             logger.detachAppender(appender);
         }
-        String start = "RocksDB in " + directory;
+        // The rate of lines is limited by their format, which must be this store's own.
         assertTrue(
-                lines.stream().anyMatch(line -> line.startsWith(start) && line.contains(".sst")),
+                lines.stream()
+                        .filter(line -> line.getMessage().startsWith("RocksDB in " + directory))
+                        .anyMatch(line -> line.getFormattedMessage().contains(".sst")),
                 lines::toString);
     }
 
