@@ -6,6 +6,8 @@ size: 3
 initialSize: 3
 # New member ids for pods, as in `quorate-1: quorate-1-b`. A new id replaces the pod's member.
 memberIds: {}
+# The first members of a new cluster wait for a backup, and begin with its data.
+restore: false
 
 # The hook that drains and removes members before their pods go.
 drain:

@@ -21,7 +21,15 @@
     {{- fail (printf "memberIds: the id of %s must begin with %s-" $pod $pod) -}}
   {{- end -}}
 {{- end -}}
-{{- $known := (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-members")).data | default dict -}}
+{{- $kept := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-members") -}}
+{{- $known := $kept.data | default dict -}}
+{{- /* Members that have data would ignore the backup. */ -}}
+{{- if and .Values.restore $kept -}}
+  {{- $volumes := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" "spec" "volumes" list -}}
+  {{- if not (contains "\"name\":\"restore\"" (toJson $volumes)) -}}
+    {{- fail (printf "restore begins a new cluster, and %s exists: choose another name, or uninstall it and delete its volumes and the ConfigMap %s-members" $name $name) -}}
+  {{- end -}}
+{{- end -}}
 {{- $ordinal := print $name "-" -}}
 {{- /* An install runs no drain, so it must not leave members of a kept cluster without a pod. */ -}}
 {{- range $pod, $id := $known -}}
@@ -43,7 +51,7 @@
   {{- end -}}
 {{- end -}}
 {{- range $variable, $_ := .Values.env -}}
-  {{- if regexMatch "^KVD_(ID|INITIAL_CLUSTER|JOIN|CLUSTER_NAME|ADVERTISE_PEER|(CLIENT|PEER|HTTP)_LISTEN)$" $variable -}}
+  {{- if regexMatch "^KVD_(ID|INITIAL_CLUSTER|JOIN|RESTORE_FROM|CLUSTER_NAME|ADVERTISE_PEER|(CLIENT|PEER|HTTP)_LISTEN)$" $variable -}}
     {{- fail (printf "env: the chart sets %s" $variable) -}}
   {{- end -}}
 {{- end -}}

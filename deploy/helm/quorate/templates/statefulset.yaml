@@ -54,6 +54,9 @@ spec:
             - sh
             - -ec
             - |
+              {{- if .Values.restore }}
+              {{- .Files.Get "files/restore.sh" | trimPrefix "# shellcheck shell=sh" | trim | nindent 14 }}
+              {{- end }}
               {{- .Files.Get "files/start.sh" | trimPrefix "# shellcheck shell=sh" | trim | nindent 14 }}
             - kvd
           ports:
@@ -81,6 +84,9 @@ spec:
             {{- $_ := set $env "KVCTL_ENDPOINTS" (include "quorate.endpoints" .) }}
             {{- $_ := set $env "KVD_CLUSTER_NAME" $name }}
             {{- $_ := set $env "SERVICE" $name }}
+            {{- if .Values.restore }}
+            {{- $_ := set $env "BACKUP" "/var/tmp/quorate/backup.qs" }}
+            {{- end }}
             {{- if .Values.tls.enabled }}
             {{- $_ := set $env "KVD_TLS_DIR" "/etc/quorate/tls/$(KVD_ID)" }}
             {{- $_ := set $env "KVD_CLIENT_CERTS" "demand" }}
@@ -105,7 +111,8 @@ spec:
           startupProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 2
-            failureThreshold: 150
+            {{- /* A restore has a day for the copy and for itself. */}}
+            failureThreshold: {{ ternary 43200 150 .Values.restore }}
           # Tests whether the process works. It needs no quorum, so a lost quorum restarts no node.
           livenessProbe:
             httpGet: {path: /livez, port: http}
@@ -124,6 +131,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             - {name: members, mountPath: /etc/quorate/members, readOnly: true}
+            {{- if .Values.restore }}
+            - {name: restore, mountPath: /var/tmp/quorate}
+            {{- end }}
             {{- if .Values.tls.enabled }}
             # Without subPath: Kubernetes never updates such a mount, so the node would miss each renewal.
             - {name: tls, mountPath: /etc/quorate/tls, readOnly: true}
@@ -131,6 +141,9 @@ spec:
       volumes:
         - name: members
           configMap: {name: {{ $name }}-members}
+        {{- if .Values.restore }}
+        - {name: restore, emptyDir: {}}
+        {{- end }}
         {{- if .Values.tls.enabled }}
         # All pods have one template, so each gets the secrets of all, and takes the directory of its name.
         - name: tls

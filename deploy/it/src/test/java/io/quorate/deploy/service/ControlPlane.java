@@ -112,7 +112,7 @@ final class ControlPlane implements AutoCloseable {
         start(
                 "kube-controller-manager",
                 "--kubeconfig=" + kubeconfig,
-                "--controllers=statefulset,disruption,job",
+                "--controllers=statefulset,deployment,replicaset,disruption,job",
                 "--leader-elect=false",
                 "--secure-port=0");
     }

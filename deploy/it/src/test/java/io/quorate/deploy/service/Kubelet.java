@@ -65,21 +65,23 @@ final class Kubelet implements AutoCloseable {
         return volumes;
     }
 
+    /** Besides the members, only the pod that saves backups listens. */
     String address(String pod) {
-        return network + pod.substring(pod.lastIndexOf('-') + 1);
+        return network + (pod.matches("quorate-\\d") ? pod.substring(pod.length() - 1) : "9");
     }
 
     /** Runs a script of the control plane to its end, and the pods meanwhile. */
     ProgramResult await(String script) {
         RunningProgram program = kubernetes.start(script);
         Instant deadline = Instant.now().plusSeconds(240);
-        while (program.isAlive() && Instant.now().isBefore(deadline)) {
+        for (boolean goesOn = true; goesOn; ) {
+            goesOn = program.isAlive() && Instant.now().isBefore(deadline);
             try {
                 syncPods();
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
-            Polling.sleep(Duration.ofMillis(300));
+            if (goesOn) Polling.sleep(Duration.ofMillis(300));
         }
         return program.awaitEnd(Duration.ofSeconds(1));
     }
@@ -129,7 +131,8 @@ final class Kubelet implements AutoCloseable {
     }
 
     private boolean isReady(JsonNode pod, String name) {
-        String path = pod.at("/spec/containers/0/readinessProbe/httpGet/path").asString();
+        String path = pod.at("/spec/containers/0/readinessProbe/httpGet/path").asString("");
+        if (path.isEmpty()) return true;
         try (var body =
                 URI.create("http://" + address(name) + ":7301" + path).toURL().openStream()) {
             return body.readAllBytes() != null;
@@ -155,9 +158,11 @@ final class Kubelet implements AutoCloseable {
                     field.isEmpty() ? variable.path("value").asString("") : fields.get(field);
             variables.put(variable.get("name").asString(), expand(value, variables, mounts));
         }
-        List<String> command = new ArrayList<>();
+        // env finds the program by the pod's PATH, not by that of this JVM.
+        List<String> command = new ArrayList<>(List.of("env"));
         for (JsonNode word : container.get("command")) {
-            command.add(expand(word.asString(), variables, mounts));
+            command.add(
+                    expand(word.asString(), variables, mounts).replace("0.0.0.0", address(name)));
         }
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.redirectOutput(directory.resolve(name + "." + uid(pod) + ".log").toFile());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EtcdProcess;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.ReleasedDistribution;
 import io.quorate.deploy.harness.RequiredTools;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -121,6 +123,7 @@ class KubernetesChartIT {
             String uids = run(founders);
             writeAsEachUser(pods);
             prometheusGetsMetricsAndRules(pods);
+            Path backup = fetchScheduledBackup(pods);
 
             pods.await(inProject(helm(UPGRADE + "--set size=2"))).expect(0);
             String cart = "kvctl shell <<<$'get --keyspace carts cart\\nkeyspace delete carts'";
@@ -153,7 +156,54 @@ class KubernetesChartIT {
             assertRefused(pods, "--set size=3," + two, "one member at a time");
             run(helm("uninstall quorate"));
             assertRefused(pods, "--install --set size=2", "has the member quorate-2-r5");
+            restore(pods, backup);
         }
+    }
+
+    /** The schedule saves at its start if the volume has no recent backup. */
+    private static Path fetchScheduledBackup(Kubelet pods) {
+        Path saved = pods.volumes().claim("quorate-backup");
+        Path backup = directory.resolve("fetched.qs");
+        String scale = "kubectl -n storage scale deployment quorate-backup --replicas ";
+        String gone = "until [[ -z $(kubectl -n storage get pods -o name | grep backup) ]]";
+        pods.await(scale + "0\n" + gone + "; do sleep 1; done").expect(0);
+        String script =
+                """
+                rm -rf '%s'/*
+                %s 1
+                until ls '%1$s'/*.sha256; do sleep 1; done
+                """;
+        pods.await(script.formatted(saved, scale)).expect(0);
+        InProcessKvctl.kvctl("unused:7101", "backup", "fetch", saved.toString(), backup.toString())
+                .expect(0);
+        return backup;
+    }
+
+    private static void restore(Kubelet pods, Path backup) throws IOException {
+        String install = "--install --set size=2,backup.enabled=false,restore=true";
+        assertRefused(pods, install, "restore begins a new cluster");
+        // No controller collects what the release has left.
+        pods.await("kubectl -n storage delete replicasets,jobs,pods,configmap --all").expect(0);
+        run("rm -r '%s'/data-quorate-*".formatted(directory));
+        String made = "until kubectl -n storage get pods quorate-{0,1}; do sleep 1; done";
+        pods.await(inProject(helm(UPGRADE + install)) + "\n" + made).expect(0);
+        Matcher copy = Pattern.compile("-- (sh -c .*) <").matcher(commands("restore=true"));
+        assertTrue(copy.find());
+        for (String pod : List.of("quorate-0", "quorate-1"))
+            pods.exec(pod, copy.group(1) + " <" + backup).expect(0);
+        pods.await(SETTLED).expect(0);
+        run(inProject(helm(UPGRADE + install + " --dry-run=server")));
+
+        // A pod that has its data waits for no backup.
+        pods.await("kubectl -n storage delete pod quorate-1\n" + made).expect(0);
+        pods.await("kubectl -n storage wait --for condition=Ready pod quorate-1 --timeout 3m")
+                .expect(0);
+        String read = "kvctl shell <<<$'get --tls-dir %s shop/a\\nget --keyspace carts cart'";
+        assertEquals(
+                "1\nfull\n",
+                pods.exec("quorate-1", read.formatted(pods.volumes().secret("quorate-shop-tls")))
+                        .expect(0)
+                        .text());
     }
 
     private static void assertRefused(Kubelet pods, String arguments, String why) {
