@@ -153,6 +153,19 @@ final class Chromium implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes the page repeat a write that a node refuses because the machine has just stalled, as it
+     * may while browsers start. It lasts until the next page loads.
+     */
+    void repeatWritesAfterStalls() {
+        evaluate(
+                "window.fetch = (plain => async (...asked) => { for (;;) {"
+                        + " const answer = await plain(...asked);"
+                        + " if (asked[1]?.method !== 'POST') return answer;"
+                        + " if (!(await answer.clone().text()).includes('has just stood still'))"
+                        + " return answer } })(fetch), true");
+    }
+
     /** Saves a screenshot. */
     void screenshot(Path file) {
         Matcher image = IMAGE.matcher(call("Page.captureScreenshot", "{\"format\":\"png\"}"));

@@ -154,6 +154,7 @@ class ConsoleSignInIT {
         ConsoleIT.show(browser, "keys");
         browser.await(text("found") + ".startsWith('1 key')");
 
+        browser.repeatWritesAfterStalls();
         create(browser, "forbidden");
         browser.await(text("outcome") + ".startsWith('Not done: permission denied')");
         create(browser, "app/allowed");

@@ -45,6 +45,7 @@ class ConsoleWritesIT {
             String atFollower = "http://" + followers.getLast().httpAddress() + "/console";
             try (var browser = new Chromium(program, directory, atFollower)) {
                 browser.await("!document.getElementById('new').hidden");
+                browser.repeatWritesAfterStalls();
                 makesAKey(browser);
                 cluster.kvctl(0, "keyspace", "create", "other");
                 leavesAKeyBehindWithItsKeyspace(browser);
