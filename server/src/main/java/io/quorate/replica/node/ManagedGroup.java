@@ -112,7 +112,9 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     /** Whether a member has the log up to the last change of members. Only the leader knows. */
     boolean hasData(NodeId member) {
         EngineStatus status = engine.status();
-        return status.matchIndexes().getOrDefault(member, -1L) >= status.membersIndex();
+        // The leader has no match index of its own.
+        return status.leader().equals(Optional.of(member))
+                || status.matchIndexes().getOrDefault(member, -1L) >= status.membersIndex();
     }
 
     private void submitOneOf(List<MembershipChange> steps) {

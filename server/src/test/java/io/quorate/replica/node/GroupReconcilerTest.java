@@ -31,6 +31,8 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.placement.ReplicaMove;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.table.InitialState;
@@ -71,6 +73,7 @@ final class GroupReconcilerTest {
         private final GroupId id;
         private final KeyValueMachine state;
         private Optional<NodeId> leader = Optional.of(N1);
+        private Members members = MEMBERS;
 
         Group(GroupId id, MemoryStore store) {
             this.id = id;
@@ -103,7 +106,7 @@ final class GroupReconcilerTest {
         public EngineStatus status() {
             var role = leads() ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
             return EngineValues.status(
-                    role, 1, leader, 1, 1, new TreeMap<>(Map.of(N2, 1L, N3, 1L)), MEMBERS);
+                    role, 1, leader, 1, 1, new TreeMap<>(Map.of(N2, 1L, N3, 1L)), members);
         }
 
         @Override
@@ -113,7 +116,7 @@ final class GroupReconcilerTest {
 
         @Override
         public boolean leads() {
-            return leader.equals(Optional.of(N1));
+            return leader.map(NodeId::node).equals(Optional.of(N1));
         }
 
         @Override
@@ -257,6 +260,25 @@ final class GroupReconcilerTest {
         first.state.apply(List.of(cluster.entry(1, first.state.applied().index() + 1)));
         run(1);
         assertEquals(List.of("AddLearners", "Remove", "AddLearners"), asked.subList(0, 3));
+    }
+
+    @Test
+    void aNewReplicaThatLeadsRemovesTheOneThatItReplaces() {
+        NodeId added = N1.replica(1);
+        var move =
+                new ReplicaMove(
+                        Optional.of(N2), Optional.of(added), ReplicaMove.Reason.DRAIN, false);
+        ReplicaSet set =
+                ReplicaSet.of(2, Members.withoutAddresses(List.of(N2, N3), List.of())).begin(move);
+        Group group = create("a");
+        // A switchover in the middle of the move has given votes to both replicas.
+        group.members = Members.withoutAddresses(List.of(added, N2, N3), List.of());
+        group.leader = Optional.of(added);
+
+        new ManagedGroup(group.id, group, group.state, scheduler).syncReplicas(set);
+        scheduler.pass();
+
+        assertEquals(List.of("Remove"), asked);
     }
 
     @Test
