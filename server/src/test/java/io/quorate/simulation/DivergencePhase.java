@@ -65,7 +65,7 @@ final class DivergencePhase {
         operator.setAway(false);
         var convergence = new GroupConvergence(group, cluster);
         convergence.requireProgress("a group with a chosen state");
-        convergence.requireConverged();
+        convergence.requireConverged(_ -> false);
     }
 
     private boolean takesPart(SimulatedHost host) {

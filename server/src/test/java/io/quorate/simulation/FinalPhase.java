@@ -147,7 +147,7 @@ final class FinalPhase {
         each(this::requireMembers);
         each(this::requireRights);
         for (SimulatedRing ring : groups.liveRings()) convergence(ring).requireConverged();
-        each(group -> settling(group).requireConverged());
+        each(group -> settling(group).requireConverged(id -> members().isRemoved(id)));
 
         if (world.swarm().hasGroups() && random.nextInt(RUNS_PER_TURNOVER) == 0) {
             // A change of the members may still be in progress, and a node that leaves writes no

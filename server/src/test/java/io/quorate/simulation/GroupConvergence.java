@@ -95,11 +95,16 @@ final class GroupConvergence {
                 PROGRESS_NANOS_MAX);
     }
 
-    /** All members come to the state of the true history, and nothing is left to do. */
-    void requireConverged() {
+    /**
+     * All members come to the state of the true history, and nothing is left to do.
+     *
+     * @param isRemoved whether the cluster has removed a node. A placed group keeps that node's
+     *     replica until there is a target for it, though the node may never have heard of the group
+     */
+    void requireConverged(Predicate<NodeId> isRemoved) {
         waiter.until("an end of all transactions", world.history().state().txns()::isIdle);
         waiter.until("an end of all leases and clients", this::isAllOver);
-        waiter.until("equal nodes", this::areAllEqual);
+        waiter.until("equal nodes", () -> areAllEqual(isRemoved));
         waiter.until("watchers that are shown all", this::areWatchersThrough);
         waiter.until("a past that is removed", this::isAllRemoved);
         waiter.until("an end of all requests", this::areRequestsOver);
@@ -204,14 +209,14 @@ final class GroupConvergence {
      * All members are where history is, with nothing of deleted keyspaces left, and no change of
      * the membership hangs in the middle.
      */
-    private boolean areAllEqual() {
+    private boolean areAllEqual(Predicate<NodeId> isRemoved) {
         long last = world.history().committed();
         Members members = world.invariants().memberships().committedMembers();
         if (members.isJoint()) return false;
         for (SimulatedHost host : cluster.hosts()) {
             boolean isMember =
                     members.isEmpty() || members.find(members.idOn(host.id())).isPresent();
-            if (!isMember || host.isGone()) continue;
+            if (!isMember || host.isGone() || (isRemoved.test(host.id()) && !holds(host))) continue;
             if (!holds(host) || host.storage().states(world.group()).isCorrupt()) return false;
             ReplicaStatus status = replica(host).status();
             if (status.appliedIndex() != last || status.engine().lastIndex() != last) return false;

@@ -343,8 +343,9 @@ final class CausalOracle implements RingObserver {
                 ring.flatMap(its -> its.seatOf(node.id).stream().boxed().findAny());
         Integer before = seat.map(its -> seats.put(node, its)).orElse(null);
         if (ring.filter(Ring::isAltered).isEmpty()) return false;
-        if (seat.isEmpty()) return clock.equals(NodeClock.NONE);
-        return before != null && !before.equals(seat.get());
+        // One turn may drop a restored node's rows, and give the node its first seat.
+        if (seat.isEmpty() || before == null) return clock.equals(NodeClock.NONE);
+        return !before.equals(seat.get());
     }
 
     private void forget(RingMember former) {
