@@ -29,7 +29,7 @@ final class PreVoteCampaign {
 
     private static final long SOON_NANOS_MAX = 50_000_000;
 
-    /** How many timeouts a resigned leader waits, so that the others can campaign first. */
+    /** How many timeouts a proposer that gives up waits, so that the others campaign first. */
     private static final int RESIGNED_TIMEOUTS = 4;
 
     private final PaxosContext context;

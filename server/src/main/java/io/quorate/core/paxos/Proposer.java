@@ -92,7 +92,11 @@ final class Proposer {
     void stepDown(String why) {
         Optional<Leadership> resumable =
                 leading().filter(_ -> Quorums.isFlexible(roles.learner().members()));
+        boolean wasFinishingChange = isInPhase2() && leading().isEmpty();
         abandonBallot(why);
+        // A pre-vote asks only the old voters. So this node could win again and again, and keep
+        // them from following a proposer that also reaches the new ones.
+        if (wasFinishingChange) campaign.deferCampaign();
         suspended = resumable.map(ballot -> new Suspended(ballot, roles.learner().learned()));
     }
 

@@ -9,13 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.Refusal.InvalidChange;
 import io.quorate.core.engine.Refusal.InvalidChange.Problem;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
 import io.quorate.core.raft.RaftConfig;
 
@@ -46,6 +49,38 @@ class StopSignTest {
         assertTrue(house.writes(house.at(1)));
         house.cutOff(3, 4, 5);
         assertFalse(house.writes(house.at(1)));
+    }
+
+    @Test
+    void aProposerThatCannotFinishAChangeLetsAnotherTry() {
+        var house = new PaxosCluster(3, 5);
+        RaftConfig usual = RaftConfig.defaults();
+        RaftConfig hasty =
+                usual.withTimes(usual.electionTimeoutNanos() / 3, usual.heartbeatNanos() / 3);
+        house.members.put(n(3), new PaxosFixture(EngineKind.PAXOS, hasty, n(3), voters(3)));
+        house.until(() -> house.at(3).learned() == house.at(1).learned());
+        // The switch of the voters reaches only n2.
+        house.loss = (from, to, message) -> isSwitch(message) && !to.equals(n(2));
+        house.at(1).reconfigures(ADD_TWO);
+        house.until(() -> house.at(1).sent.stream().anyMatch(it -> isSwitch(it.message())));
+        house.pass(1);
+
+        // n3 reaches only n2: enough to win phase 1, but no majority of five.
+        house.loss =
+                (from, to, _) ->
+                        List.of(from, to).contains(n(1)) || !List.of(from, to).contains(n(2));
+        house.until(() -> house.at(2).status().leader().equals(Optional.of(n(3))));
+
+        house.until(() -> house.at(2).status().members().voters().size() == 5);
+    }
+
+    private static boolean isSwitch(PeerMessage message) {
+        return message instanceof Accept accept
+                && accept.values().stream()
+                        .anyMatch(
+                                it ->
+                                        it.kind() == Entry.Kind.MEMBERSHIP
+                                                && Members.of(it).voters().size() == 5);
     }
 
     @Test
