@@ -1,8 +1,12 @@
 # shellcheck shell=sh
 # A pod that begins the cluster waits for the backup, unless its volume has a member's data.
-if [ ! -e "/etc/quorate/members/$KVD_ID" ] && [ ! -e "$KVD_DATA_DIR/identity" ]; then
+if [ -e "$KVD_DATA_DIR/identity" ]; then
+    echo "this pod has a member's data, and restores no backup"
+elif [ ! -e "/etc/quorate/members/$KVD_ID" ]; then
     echo "waiting for the backup $BACKUP"
     trap 'exit 143' TERM
     until [ -e "$BACKUP" ]; do sleep 1; done
+    # A restore writes the identity last. These are left if it was interrupted.
+    (cd "$KVD_DATA_DIR" && rm -rf journal store groups roster*)
     export KVD_RESTORE_FROM="$BACKUP"
 fi

@@ -6,7 +6,8 @@
 {{- if lt (int .Values.size) (int .Values.initialSize) -}}
   {{- fail "size must be at least initialSize: for a new cluster, lower both" -}}
 {{- end -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- with $live -}}
   {{- range (first .spec.template.spec.containers).env -}}
     {{- if and (eq .name "KVD_INITIAL_CLUSTER") (ne (toString .value) (include "quorate.initialCluster" $)) -}}
       {{- fail (printf "initialSize cannot change: the cluster began with %s" .value) -}}
@@ -23,14 +24,25 @@
 {{- end -}}
 {{- $kept := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-members") -}}
 {{- $known := $kept.data | default dict -}}
+{{- $ordinal := print $name "-" -}}
+{{- $isRestoring := false -}}
+{{- range dig "spec" "template" "spec" "volumes" list $live -}}
+  {{- if eq .name "restore" }}{{ $isRestoring = true }}{{ end -}}
+{{- end -}}
 {{- /* Members that have data would ignore the backup. */ -}}
-{{- if and .Values.restore $kept -}}
-  {{- $volumes := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" "spec" "volumes" list -}}
-  {{- if not (contains "\"name\":\"restore\"" (toJson $volumes)) -}}
-    {{- fail (printf "restore begins a new cluster, and %s exists: choose another name, or uninstall it and delete its volumes and the ConfigMap %s-members" $name $name) -}}
+{{- if and .Values.restore $kept (not $isRestoring) -}}
+  {{- fail (printf "restore begins a new cluster, and %s exists: choose another name, or uninstall it and delete its volumes and the ConfigMap %s-members" $name $name) -}}
+{{- end -}}
+{{- /* A pod with a member id joins, and would not restore its share of the groups. */ -}}
+{{- range $pod, $_ := .Values.memberIds -}}
+  {{- if and $.Values.restore (not $kept) (lt (trimPrefix $ordinal $pod | int) (int $.Values.initialSize)) -}}
+    {{- fail (printf "restore begins a new cluster: remove %s from memberIds" $pod) -}}
   {{- end -}}
 {{- end -}}
-{{- $ordinal := print $name "-" -}}
+{{- /* A pod that still waits for the backup would begin an empty cluster. */ -}}
+{{- if and $isRestoring (not .Values.restore) (lt (dig "status" "readyReplicas" 0 $live | int) (int .Values.initialSize)) -}}
+  {{- fail (printf "keep restore=true until %d pods are ready" (int .Values.initialSize)) -}}
+{{- end -}}
 {{- /* An install runs no drain, so it must not leave members of a kept cluster without a pod. */ -}}
 {{- range $pod, $id := $known -}}
   {{- if and $.Release.IsInstall (ge (trimPrefix $ordinal $pod | int) (int $.Values.size)) -}}
@@ -38,7 +50,7 @@
   {{- end -}}
 {{- end -}}
 {{- /* A pod with a new id starts empty, so the others must be a majority. */ -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- with $live -}}
   {{- $running := int .spec.replicas -}}
   {{- $replaced := 0 -}}
   {{- range $pod, $id := $.Values.memberIds -}}

@@ -185,14 +185,21 @@ class KubernetesChartIT {
         // No controller collects what the release has left.
         pods.await("kubectl -n storage delete replicasets,jobs,pods,configmap --all").expect(0);
         run("rm -r '%s'/data-quorate-*".formatted(directory));
+        assertRefused(pods, install + ",memberIds.quorate-1=quorate-1-b", "from memberIds");
         String made = "until kubectl -n storage get pods quorate-{0,1}; do sleep 1; done";
         pods.await(inProject(helm(UPGRADE + install)) + "\n" + made).expect(0);
         Matcher copy = Pattern.compile("-- (sh -c .*) <").matcher(commands("restore=true"));
         assertTrue(copy.find());
+        String finish = install.replace("restore=true", "restore=false");
+        assertRefused(pods, finish, "keep restore=true");
+        // This is what an interrupted restore leaves.
+        pods.exec("quorate-1", "mkdir -p $KVD_DATA_DIR/{store,groups}/left").expect(0);
         for (String pod : List.of("quorate-0", "quorate-1"))
             pods.exec(pod, copy.group(1) + " <" + backup).expect(0);
         pods.await(SETTLED).expect(0);
-        run(inProject(helm(UPGRADE + install + " --dry-run=server")));
+        pods.exec("quorate-0", copy.group(1) + " <" + backup).expect(1);
+        for (String arguments : List.of(install, finish))
+            run(inProject(helm(UPGRADE + arguments + " --dry-run=server")));
 
         // A pod that has its data waits for no backup.
         pods.await("kubectl -n storage delete pod quorate-1\n" + made).expect(0);
