@@ -69,9 +69,18 @@ public final class NodeLoads {
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
         // A move that waits for a node must not hold up the repair of that node's other replicas.
-        if (ring.holders().stream()
-                .allMatch(node -> !cluster.nodes().containsKey(node) || cluster.isUp(node)))
-            RingMove.of(ring).joining().forEach(node -> addTransfer(group, node));
+        boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
+        for (NodeId to : RingMove.of(ring).joining()) {
+            if (waits) of(to).comingBytes += cluster.bytes(group);
+            else addTransfer(group, to);
+        }
+    }
+
+    /** A member of another site counts as up, since this site's state lacks its health. */
+    private boolean isDownOrRemoved(NodeId node) {
+        return cluster.nodes().containsKey(node)
+                ? !cluster.isUp(node)
+                : cluster.members().find(node).isEmpty();
     }
 
     private void addTransfer(GroupId group, NodeId to) {

@@ -350,6 +350,16 @@ final class MovePlannerTest {
     }
 
     @Test
+    void ringsThatWaitForARemovedMemberHoldUpNoRepair() {
+        var cluster = new PlannedCluster(3).grow(3, 1).createRings(2).create(1).grow(1, 1);
+        cluster.remove(1);
+        cluster.plan().changes().forEach(cluster::apply);
+
+        assertEquals(1, cluster.rest());
+        assertEquals(List.of(), obstacles(cluster));
+    }
+
+    @Test
     void aRingsMoveToASilentNodeIsCalledOffAndALateOneIsIgnored() {
         var cluster = new PlannedCluster(3).grow(4, 1).createRings(1);
         cluster.apply(new PlacementChange.SetDraining(node(1), true));
