@@ -143,17 +143,8 @@ public final class PlacementRules {
                             directory,
                             group,
                             set -> whyNotOpen(set, move).or(() -> whyNoEnd(set, isFinished)));
-            case Switchover(GroupId group, long after, var voters) ->
-                    ofPlaced(
-                            directory,
-                            group,
-                            set ->
-                                    whyNoVotes(set, after, voters)
-                                            .or(
-                                                    () ->
-                                                            when(
-                                                                    set.move().isPresent(),
-                                                                    "the group has an open move")));
+            case Switchover switchover ->
+                    ofPlaced(directory, switchover.group(), set -> whyNot(switchover, set));
             case CancelSwitchover(GroupId group, long after, var voters) ->
                     ofPlaced(directory, group, set -> whyNoVotes(set, after, voters));
             case MoveRing move -> whyNot(move, directory, cluster);
@@ -209,6 +200,17 @@ public final class PlacementRules {
                         .filter(old -> set.isLearner(old) || set.voters().size() > set.copies())
                         .isPresent();
         return when(begin.to().isEmpty() && !hasSurplus, group + " has no replica to spare");
+    }
+
+    /** The copies may have been raised since the switchover was planned. */
+    private static Optional<String> whyNot(Switchover switchover, ReplicaSet set) {
+        return whyNoVotes(set, switchover.after(), switchover.voters())
+                .or(() -> when(set.move().isPresent(), "the group has an open move"))
+                .or(
+                        () ->
+                                when(
+                                        !set.areEnoughVoters(switchover.voters()),
+                                        "too few replicas would vote"));
     }
 
     private static Optional<String> whyNoVotes(ReplicaSet set, long after, Set<NodeId> voters) {

@@ -124,6 +124,11 @@ public record ReplicaSet(
         return new ReplicaSet(copies, replicas, learners, switchovers, moves, Optional.empty());
     }
 
+    /** Whether these are as many voters as the group has, or as it should have. */
+    public boolean areEnoughVoters(Set<NodeId> next) {
+        return next.size() >= Math.min(copies, voters().size());
+    }
+
     /** The set in which these replicas vote, and the others learn. */
     public ReplicaSet withVoters(Set<NodeId> voters) {
         var others = new TreeSet<>(replicas);

@@ -74,7 +74,7 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
         for (NodeId learner : set.learners()) {
             if (voters.size() < set.copies() && cluster.isUp(learner.node())) voters.add(learner);
         }
-        boolean areEnough = voters.size() >= Math.min(set.copies(), set.voters().size());
+        boolean areEnough = set.areEnoughVoters(voters);
         return Optional.of(voters).filter(next -> areEnough && !next.equals(set.voters()));
     }
 }

@@ -202,7 +202,7 @@ final class PlacementRulesTest {
     void aLeaderWithAnOldDirectoryDoesNotUndoASwitchover() {
         Members first = Members.withoutAddresses(List.of(N1, N2, N3), List.of());
         ReplicaSet old = set();
-        apply(new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N1))));
+        apply(copies(1), new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N1))));
         var step = (MembershipChange.Result.Valid) steps(first).getFirst().from(first);
         Members switched = first.towards(step.target()).settled();
 
@@ -214,9 +214,23 @@ final class PlacementRulesTest {
     }
 
     @Test
+    void aSwitchoverThatWasPlannedForFewerCopiesIsRefused() {
+        apply(copies(2));
+        var planned = new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N1, N2)));
+
+        apply(copies(3));
+
+        assertRefused("too few replicas would vote", planned);
+    }
+
+    private static SetCopies copies(int copies) {
+        return new SetCopies(GROUP, copies, CLUSTER.ids());
+    }
+
+    @Test
     void aMoveGoesOnWhenASwitchoverIsCalledOff() {
         Members first = Members.withoutAddresses(List.of(N1, N2), List.of(N3));
-        apply(new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N3))));
+        apply(copies(1), new PlacementChange.Switchover(GROUP, 0, new TreeSet<>(List.of(N3))));
         Members group = afterStep(first);
         var cancel = new PlacementChange.CancelSwitchover(GROUP, 2, first.voters());
 
