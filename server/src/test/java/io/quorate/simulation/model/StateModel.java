@@ -88,7 +88,7 @@ public final class StateModel {
     void restore(Map<LogId, Command> saved, RestoreGap gap, StateModel old) {
         ModelListeners present = listeners;
         listeners = ModelListeners.NONE;
-        users.restore(old.users, () -> txns.restore(() -> saved.forEach(this::apply)));
+        users.restore(old.users, () -> txns.restore(old.txns, () -> saved.forEach(this::apply)));
         listeners = present;
         revision = gap.end();
         clients = new ClientTableModel();

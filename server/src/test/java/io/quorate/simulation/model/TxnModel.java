@@ -21,6 +21,7 @@ import io.quorate.core.state.txn.TxnTable;
 import io.quorate.simulation.world.Situation;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -54,6 +55,9 @@ public final class TxnModel {
     /** All groups of a cluster share it. Empty while a backup is replayed. */
     private Optional<TxnLedger> ledger = Optional.of(new TxnLedger());
 
+    /** The number of each transaction that this group has coordinated, by its entry. */
+    private final Map<LogId, Long> numbers = new LinkedHashMap<>();
+
     private boolean isOfFirstGroup = true;
     private long lastNumber;
 
@@ -66,13 +70,17 @@ public final class TxnModel {
         isOfFirstGroup = false;
     }
 
-    /** Replays the commands of a backup, and drops what was open. */
-    void restore(Runnable replay) {
+    /**
+     * Replays the commands of a backup, and drops what was open. Transactions keep their numbers,
+     * because the replay lacks the changes of members at which numbers were skipped.
+     */
+    void restore(TxnModel old, Runnable replay) {
+        numbers.putAll(old.numbers);
         Optional<TxnLedger> own = ledger;
         ledger = Optional.empty();
         replay.run();
         ledger = own;
-        List.of(stages, prepared, coordinated, releases).forEach(Map::clear);
+        List.of(stages, prepared, coordinated, releases, numbers).forEach(Map::clear);
         summaries.tailMap(0L, false).clear();
         lastNumber = 0;
     }
@@ -156,7 +164,8 @@ public final class TxnModel {
             return !no.get().equals(KEY_LOCKED);
         }
         boolean isAlone = txn.parts().size() == 1;
-        var id = new TxnId(own.group(), isAlone ? -entry.index() : ++lastNumber);
+        long number = isAlone ? -entry.index() : numbers.computeIfAbsent(entry, _ -> ++lastNumber);
+        var id = new TxnId(own.group(), number);
         ledger.ifPresent(its -> its.begun(id, txn));
         coordinated.put(id, Optional.empty());
         voteYes(id, own);
