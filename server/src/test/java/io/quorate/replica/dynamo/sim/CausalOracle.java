@@ -331,7 +331,10 @@ final class CausalOracle implements RingObserver {
                 .changes(newDots)
                 .forEach((dot, key) -> assertEquals(byDot.get(dot).key, key, "a wrong change"));
         for (ModelWrite write : writes) {
-            if (!write.isClosed && write.isIn(clock.closed())) close(write);
+            // A write that was sent early may have reached no disk. Later contexts cover its gap.
+            boolean hasLeft = write.isSynced || write.isSentEarly;
+            if (!write.isClosed && hasLeft && clock.closed().covers(write.dot.orElseThrow()))
+                close(write);
         }
         for (Bytes key : KEYS) node.row(key).ifPresent(row -> checkRow(node, key, row, clock));
     }
