@@ -14,9 +14,9 @@ import java.util.Set;
 
 /**
  * Runs the common commands against a cluster of three on loopback, and records which classes each
- * of the two programs loads. It stops and restarts every node once while the others run. So each
- * node leads, follows, hands over, votes and redirects callers. Otherwise a node would load the
- * classes for this only when a leader is gone and all clients wait.
+ * of the two programs loads. It stops and restarts the leader while the others run. So the nodes
+ * lead, follow, hand over, vote and redirect callers. Otherwise a node would load the classes for
+ * this only when a leader is gone and all clients wait.
  */
 final class Training {
 
@@ -71,19 +71,30 @@ final class Training {
             kvctl(nodes.getLast(), COMMANDS.getFirst());
             Tasks.runAll(COMMANDS, command -> kvctl(nodes.getFirst(), command));
             for (Node node : nodes) commands(node);
-            for (int i = 0; i < NODES; i++) {
-                nodes.get(i).stop();
-                commands(nodes.get((i + 1) % NODES));
-                commands(nodes.get((i + 2) % NODES));
-                nodes.get(i).start();
-                nodes.get(i).awaitReady();
-            }
+            restartLeader();
             for (Node node : nodes) node.stop();
         } finally {
             for (Node node : nodes) node.process.killAndWait();
         }
         Files.write(work.resolve("kvd.classlist"), ofServer);
         Files.write(work.resolve("kvctl.classlist"), ofClient);
+    }
+
+    private void restartLeader() throws IOException {
+        List<Node> leaders = new ArrayList<>();
+        nodes.getFirst()
+                .process
+                .await(
+                        START_DEADLINE,
+                        "has a leader",
+                        () -> leaders.addAll(nodes.stream().filter(Node::leads).toList()));
+        Node leader = leaders.getFirst();
+        leader.stop();
+        for (Node other : nodes) {
+            if (other != leader) commands(other);
+        }
+        leader.start();
+        leader.awaitReady();
     }
 
     /** Sends the commands to one node. A follower redirects those that only the leader serves. */
@@ -163,6 +174,10 @@ final class Training {
 
         void awaitReady() {
             process.awaitReady(START_DEADLINE);
+        }
+
+        boolean leads() {
+            return process.metric("quorate_server_is_leader").orElse(0) == 1;
         }
 
         /** Stops it by SIGTERM, so that it hands its leadership over. */
