@@ -78,6 +78,7 @@
     <unit.tags>!slow</unit.tags>
     <process.tags>smoke</process.tags>
     <unit.threads>3</unit.threads>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- 'check' fails the build on a file that is not formatted; -Dformat=write formats it. -->
     <format>check</format>
@@ -86,6 +87,8 @@
          half of their processor time. A long campaign sets -Djit.level=4. -->
     <jit.level>1</jit.level>
     <jit.options></jit.options>
+    <!-- The server's slow tests do gain from it, so the profiles that run them set 4. -->
+    <server.jit.level>1</server.jit.level>
     <!-- The JDK's tools start with a heap of 8 MiB, and would collect garbage until it has grown. -->
     <javac.heap>1g</javac.heap>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
@@ -338,7 +341,7 @@
         <native.classifier>linux-aarch_64</native.classifier>
       </properties>
     </profile>
-    <!-- What the quick tier leaves out: the format, Error Prone, slow tests and process tests. -->
+    <!-- What the quick tier leaves out: the format, Error Prone, javadoc, slow tests and process tests. -->
     <profile>
       <id>ci</id>
       <modules>
@@ -347,6 +350,8 @@
       <properties>
         <unit.tags>slow</unit.tags>
         <process.tags>!smoke</process.tags>
+        <server.jit.level>4</server.jit.level>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
         <format.skip>false</format.skip>
       </properties>
       <build>
@@ -382,9 +387,24 @@
         </plugins>
       </build>
     </profile>
+    <!-- A build without tests is for use, so its libraries have javadoc. -->
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+    </profile>
     <!-- For deploy/release.sh: Maven Central wants sources and javadoc beside every jar. -->
     <profile>
       <id>release</id>
+      <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -395,7 +415,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <!-- Generated code would not pass. The ordinary build checks the client's javadoc. -->
+              <!-- Generated code would not pass. The full tier checks the client's javadoc. -->
               <doclint>none</doclint>
               <failOnWarnings>false</failOnWarnings>
             </configuration>
@@ -416,6 +436,7 @@
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <process.tags>any() | none()</process.tags>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
         <!-- Tests count up from the seed. Those of two nights are a million apart. -->
         <maven.build.timestamp.format>yyDDDHHmmss</maven.build.timestamp.format>
         <quorate.seed>${maven.build.timestamp}</quorate.seed>
@@ -468,6 +489,7 @@
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <process.tags>any() | none()</process.tags>
+        <server.jit.level>4</server.jit.level>
       </properties>
     </profile>
     <profile>
@@ -479,6 +501,8 @@
       </activation>
       <properties>
         <process.tags>any() | none()</process.tags>
+        <!-- ReleaseIT packs it. -->
+        <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
     </profile>
     <profile>
@@ -497,6 +521,7 @@
       <id>sim</id>
       <properties>
         <test>SimulationCampaign</test>
+        <server.jit.level>4</server.jit.level>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
@@ -634,6 +659,8 @@
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
+              <arg>-J-Xlog:pagesize=off</arg>
               <arg>-J-Xms${javac.heap}</arg>
             </compilerArgs>
           </configuration>

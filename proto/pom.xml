@@ -53,6 +53,8 @@
             <arg>-Xlint:none</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
+            <arg>-J-Xlog:pagesize=off</arg>
             <arg>-J-Xms${javac.heap}</arg>
           </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>

@@ -14,11 +14,11 @@
   <description>The server of Quorate.</description>
 
   <properties>
-    <!-- The simulator and the random tests run long enough to gain from the optimising compiler. -->
-    <jit.level>4</jit.level>
-    <!-- With its usual inlining, that compiler spends more than a minute on the simulator. -->
+    <jit.level>${server.jit.level}</jit.level>
+    <!-- With its usual inlining, the optimising compiler spends more than a minute on the simulator. -->
     <jit.inlining>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.inlining>
-    <jit.options>${jit.inlining}</jit.options>
+    <!-- With the whole heap from the start, these tests collect garbage less often. -->
+    <jit.options>${jit.inlining} -Xms2g</jit.options>
   </properties>
 
   <dependencies>
