@@ -332,8 +332,8 @@ final class CausalOracle implements RingObserver {
                 .forEach((dot, key) -> assertEquals(byDot.get(dot).key, key, "a wrong change"));
         for (ModelWrite write : writes) {
             // A write that was sent early may have reached no disk. Later contexts cover its gap.
-            boolean hasLeft = write.isSynced || write.isSentEarly;
-            if (!write.isClosed && hasLeft && clock.closed().covers(write.dot.orElseThrow()))
+            boolean isSettled = write.isSynced || (write.isSentEarly && write.unsyncedAt.isEmpty());
+            if (!write.isClosed && isSettled && clock.closed().covers(write.dot.orElseThrow()))
                 close(write);
         }
         for (Bytes key : KEYS) node.row(key).ifPresent(row -> checkRow(node, key, row, clock));
