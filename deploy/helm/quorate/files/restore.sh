@@ -6,7 +6,8 @@ elif [ ! -e "/etc/quorate/members/$KVD_ID" ]; then
     echo "waiting for the backup $BACKUP"
     trap 'exit 143' TERM
     until [ -e "$BACKUP" ]; do sleep 1; done
-    # A restore writes the identity last. These are left if it was interrupted.
-    (cd "$KVD_DATA_DIR" && rm -rf journal store groups roster*)
+    # A restore writes the identity last. These are left if it was interrupted. With the file
+    # "ties" they are those of a member that has run, and kvd says what is wrong.
+    (cd "$KVD_DATA_DIR" && { [ -e ties ] || rm -rf journal store groups roster*; })
     export KVD_RESTORE_FROM="$BACKUP"
 fi

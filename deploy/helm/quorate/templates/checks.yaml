@@ -40,8 +40,8 @@
   {{- end -}}
 {{- end -}}
 {{- /* A pod that still waits for the backup would begin an empty cluster. */ -}}
-{{- if and $isRestoring (not .Values.restore) (lt (dig "status" "readyReplicas" 0 $live | int) (int .Values.initialSize)) -}}
-  {{- fail (printf "keep restore=true until %d pods are ready" (int .Values.initialSize)) -}}
+{{- if and $isRestoring (not .Values.restore) (lt (dig "status" "readyReplicas" 0 $live | int) (dig "spec" "replicas" 0 $live | int)) -}}
+  {{- fail "keep restore=true until all pods are ready" -}}
 {{- end -}}
 {{- /* An install runs no drain, so it must not leave members of a kept cluster without a pod. */ -}}
 {{- range $pod, $id := $known -}}
