@@ -501,8 +501,6 @@
       </activation>
       <properties>
         <process.tags>any() | none()</process.tags>
-        <!-- ReleaseIT packs it. -->
-        <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
     </profile>
     <profile>

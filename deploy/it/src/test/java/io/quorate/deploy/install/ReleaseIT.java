@@ -37,7 +37,7 @@ import javax.xml.xpath.XPathFactory;
 
 /**
  * {@code release.sh} packs this build, in a tree of links to it. Small files stand in for the
- * archive, and for those jars of sources and javadoc that only the profile {@code release} makes.
+ * archive, and for those jars of sources and javadoc that this build has not made.
  */
 @Timeout(240)
 final class ReleaseIT {
