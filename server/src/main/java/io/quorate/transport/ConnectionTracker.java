@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 
 import java.net.SocketAddress;
 import java.util.LinkedHashSet;
@@ -65,9 +66,18 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
     /** Closes all connections, and any new one, before their handlers can send anything more. */
     public void dropAll() {
         connectionsMax = 0;
+        open().forEach(ConnectionTracker::drop);
+    }
+
+    /** Closes the connections of gRPC, before their handlers can send anything more. */
+    public void dropGrpc() {
         for (Channel connection : open()) {
-            if (connection.isRegistered()) connection.unsafe().close(connection.voidPromise());
+            if (connection.pipeline().get(Http2ConnectionHandler.class) != null) drop(connection);
         }
+    }
+
+    private static void drop(Channel connection) {
+        if (connection.isRegistered()) connection.unsafe().close(connection.voidPromise());
     }
 
     /** The connection on which a call arrived; empty if this tracker does not have it. */

@@ -21,6 +21,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.quorate.adapter.file.FsyncRecorder;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
+import io.quorate.etcd.Etcd;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.GrantLeaseRequest;
@@ -62,6 +63,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -241,6 +243,19 @@ final class NodeTest {
         assertEquals(List.of(), List.copyOf(fatal));
     }
 
+    /** After CANCELLED, etcd's Go client would give up a watch, and not resume it elsewhere. */
+    @Test
+    void aCallThatOutlastsAStopEndsAsAfterALostConnection() throws Exception {
+        start();
+        awaitReady();
+        var watches = new Reader<Etcd.WatchRequest, Etcd.WatchResponse>();
+        io.quorate.etcd.WatchGrpc.newStub(channel).watch(watches);
+        while (gauge("calls") < 1) pause();
+        isStopped = true;
+        node.close(Duration.ofSeconds(TIMEOUT_SECONDS), Duration.ofMillis(200));
+        assertEquals(Status.Code.UNAVAILABLE, watches.failure.get().getCode());
+    }
+
     /** A range, a watch, a wait for a lock, and streams: nobody reads more than one response. */
     private List<Reader<?, ?>> openOneOfEach() throws Exception {
         for (long lease : List.of(1L, 2L)) {
@@ -288,6 +303,7 @@ final class NodeTest {
     private static final class Reader<Q, A> implements ClientResponseObserver<Q, A> {
 
         private final BlockingQueue<Optional<A>> first = new LinkedBlockingQueue<>();
+        private final CompletableFuture<Status> failure = new CompletableFuture<>();
 
         @Override
         public void beforeStart(ClientCallStreamObserver<Q> call) {
@@ -302,6 +318,7 @@ final class NodeTest {
         @Override
         public void onError(Throwable why) {
             first.add(Optional.empty());
+            failure.complete(Status.fromThrowable(why));
         }
 
         @Override

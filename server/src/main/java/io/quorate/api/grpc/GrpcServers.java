@@ -482,11 +482,11 @@ public final class GrpcServers {
      */
     public void stopNow(long waitMillis) {
         long startNanos = System.nanoTime();
-        end(clients, waitMillis);
+        end(clients, clientConnections, waitMillis);
         gateway.stopNow(waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         loop.execute(channels::close);
         loop.execute(peerService::stop);
-        end(peers, waitMillis);
+        end(peers, peerConnections, waitMillis);
         context.access().stop();
     }
 
@@ -499,12 +499,14 @@ public final class GrpcServers {
         stopNow(0);
     }
 
-    private static void end(Server server, long waitMillis) {
+    private void end(Server server, ConnectionTracker connections, long waitMillis) {
         try {
             server.awaitTermination(waitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        // gRPC would end the remaining calls with CANCELLED, which etcd's clients take as final.
+        loop.execute(connections::dropGrpc);
         server.shutdownNow();
     }
 
