@@ -19,9 +19,14 @@ import java.util.stream.Stream;
 record SiteOperator(BalancedCluster cluster, ClientLoad load) {
     private static final int STANDBYS = 3;
 
+    /** A larger site gets all its votes back only by {@code kvctl placement voters}. */
+    private static final int SMALL_SITE_MAX = 5;
+
     /** Adds a standby site, switches over to it and back, and removes it. */
     void switchOver() {
         String primary = cluster.site;
+        int voters = cluster.members().size();
+        if (voters > SMALL_SITE_MAX) cluster.change("placement voters " + voters);
         List<OperatedMember> standbys = addSite();
         switchTo(siteOf(standbys));
         load.awaitService();
@@ -30,6 +35,7 @@ record SiteOperator(BalancedCluster cluster, ClientLoad load) {
         cluster.change("member remove --wait " + joined(standbys, it -> it.id));
         standbys.forEach(OperatedMember::stop);
         standbys.forEach(cluster::discard);
+        if (voters > SMALL_SITE_MAX) cluster.change("placement voters 0");
     }
 
     /** It is refused while the site lags. */
