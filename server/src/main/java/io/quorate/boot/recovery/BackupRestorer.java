@@ -209,14 +209,12 @@ final class BackupRestorer {
     private void warnOperator(KeyValueMachine first) {
         var torn = new StringJoiner(", ");
         for (GroupId group : SnapshotContents.torn(saved)) {
-            var name = first.directory().find(group).map(its -> "'" + its.keyspace().name() + "'");
-            torn.add(name.orElse("those of group 1"));
+            var name = first.directory().find(group).map(its -> its.keyspace().name());
+            torn.add(name.map(it -> "keyspace '" + it + "'").orElse("the keyspaces of group 1"));
         }
         if (torn.length() > 0)
             LOG.warn(
-                    "the backup has only parts of some transactions across groups: check the"
-                            + " keyspaces {}",
-                    torn);
+                    "the backup has only parts of some transactions across groups: check {}", torn);
         if (!first.accounts().users().isEmpty())
             LOG.warn(
                     "the users and rights are those of the backup: API keys, certificates,"
