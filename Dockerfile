@@ -12,7 +12,7 @@ RUN sh deploy/image/build.sh
 
 FROM ${BASE}
 
-ARG VERSION=0.4.0
+ARG VERSION=0.5.0
 LABEL org.opencontainers.image.title="Quorate" \
     org.opencontainers.image.version="${VERSION}" \
     org.opencontainers.image.licenses="Apache-2.0"

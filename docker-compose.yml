@@ -16,7 +16,7 @@
 version: "3.8"
 
 x-node: &node
-  image: quorate:${QUORATE_VERSION:-0.4.0}
+  image: quorate:${QUORATE_VERSION:-0.5.0}
   # n1 builds the image. Several builds of one tag at once can fail with "image already exists".
   pull_policy: never
   read_only: true
@@ -40,7 +40,7 @@ services:
         BASE: ${QUORATE_BASE:-debian:bookworm-slim}
         BUILDER: ${QUORATE_BUILDER:-maven:3.9-eclipse-temurin-25}
         QUORATE_COMMIT: ${QUORATE_COMMIT:-}
-        VERSION: ${QUORATE_VERSION:-0.4.0}
+        VERSION: ${QUORATE_VERSION:-0.5.0}
     hostname: n1
     environment:
       <<: *environment

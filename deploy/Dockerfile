@@ -4,7 +4,7 @@
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 
-ARG VERSION=0.4.0
+ARG VERSION=0.5.0
 LABEL org.opencontainers.image.title="Quorate" \
     org.opencontainers.image.version="${VERSION}" \
     org.opencontainers.image.licenses="Apache-2.0"

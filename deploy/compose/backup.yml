@@ -12,7 +12,7 @@ version: "3.8"
 
 services:
   backup:
-    image: quorate:${QUORATE_VERSION:-0.4.0}
+    image: quorate:${QUORATE_VERSION:-0.5.0}
     pull_policy: never
     depends_on: [n1, n2, n3]
     read_only: true

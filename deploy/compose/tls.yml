@@ -25,7 +25,7 @@ x-node: &node
 services:
   # Makes the certificates at the first start, and ends. No other container sees the key of the CA.
   certificates:
-    image: quorate:${QUORATE_VERSION:-0.4.0}
+    image: quorate:${QUORATE_VERSION:-0.5.0}
     pull_policy: never
     network_mode: none
     read_only: true

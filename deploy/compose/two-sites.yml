@@ -4,7 +4,7 @@
 version: "3.8"
 
 x-node: &node
-  image: quorate:${QUORATE_VERSION:-0.4.0}
+  image: quorate:${QUORATE_VERSION:-0.5.0}
   # e1 builds the image. Several builds of one tag at once can fail with "image already exists".
   pull_policy: never
   read_only: true
@@ -48,7 +48,7 @@ services:
         BASE: ${QUORATE_BASE:-debian:bookworm-slim}
         BUILDER: ${QUORATE_BUILDER:-maven:3.9-eclipse-temurin-25}
         QUORATE_COMMIT: ${QUORATE_COMMIT:-}
-        VERSION: ${QUORATE_VERSION:-0.4.0}
+        VERSION: ${QUORATE_VERSION:-0.5.0}
     hostname: e1
     environment:
       <<: *east

@@ -96,7 +96,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: quorate}
       containers:
         - name: kvd
-          image: quorate:0.4.0
+          image: quorate:0.5.0
           # It needs no privilege, and writes only to its volumes.
           securityContext:
             allowPrivilegeEscalation: false

@@ -115,7 +115,7 @@ final class JsonGuideTest {
 
     /** Addresses, files and the version as they are for whoever reads the page. */
     private String asAnywhere(String line) {
-        String text = line.replace(directory + "/", "").replace("unpackaged", "0.4.0");
+        String text = line.replace(directory + "/", "").replace("unpackaged", "0.5.0");
         for (int i = 1; i <= 3; i++) {
             text = text.replace(cluster.member(i).address(), "127.0.0.1:710" + i);
         }

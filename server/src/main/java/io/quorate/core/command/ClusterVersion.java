@@ -84,8 +84,11 @@ public final class ClusterVersion {
     /** The version that added external users, and API keys that expire. */
     public static final int WITH_SINGLE_SIGN_ON = 9;
 
+    /** The version since which a recovery records what it has lost, and keeps all the rest. */
+    public static final int WITH_SAFE_RECOVERY = 10;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_RESERVES;
+    public static final int NEWEST = WITH_SAFE_RECOVERY;
 
     /**
      * The rules for applying a command, named after the cluster version that introduced them. All

@@ -28,7 +28,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
 
     /** The highest cluster version of this release. */
-    public static final int NEWEST_VERSION = 9;
+    public static final int NEWEST_VERSION = 10;
 
     private final Path directory;
     private final List<KvdNode> nodes = new ArrayList<>();

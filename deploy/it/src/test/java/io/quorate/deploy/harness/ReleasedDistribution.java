@@ -45,6 +45,9 @@ public final class ReleasedDistribution {
     /** The release that brought users, sites and etcd's API: format 2, cluster version 8. */
     public static final String THIRD = "e4791e5";
 
+    /** The release that brought placed groups and partitions: format 3, cluster version 9. */
+    public static final String FOURTH = "a66278c";
+
     /**
      * The modules in the order of their dependencies, each with the beginning of its jar's name.
      */

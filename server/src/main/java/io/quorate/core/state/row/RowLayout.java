@@ -74,10 +74,10 @@ public final class RowLayout {
 
     /**
      * The newest on-disk format of the store. Format numbers are not cluster versions: {@link
-     * ClusterVersion} 9 uses format 11. A store with a higher format number than this was written
+     * ClusterVersion} 10 uses format 12. A store with a higher format number than this was written
      * by a newer release.
      */
-    public static final int FORMAT = 11;
+    public static final int FORMAT = 12;
 
     /** The store format that is used while the cluster version is 1. Older releases can open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;
