@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Threads for work that would block the event loop: range reads, reads at old revisions, and watch
- * catch-up. An unexpected failure in a task, such as a corrupt block, stops the node, just like a
+ * catch-up. An unexpected failure in a task, such as a failed read, stops the node, just like a
  * failure on the loop. Otherwise the task's callers would wait forever.
  */
 final class ReadPool {

@@ -22,6 +22,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
@@ -304,13 +305,18 @@ public final class Replica implements GroupReplica {
         nowNanos = now;
         applier.turnBegins();
         if (mustNotLead()) updateHealth();
+        corruptionChecker.checkStore();
         if (isNew) step(new Input.GroupCreated());
         isNew = false;
         allowLeadershipChecks();
         if (!engineView.leads()) leaderHealth.follows(nowNanos);
         ports.watches().tick(nowNanos, isFed());
         for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
-            handle(next);
+            try {
+                handle(next);
+            } catch (StoreDamagedException damaged) {
+                corruptionChecker.checkStore();
+            }
         }
         Optional<Failure> whyNotWrite = admission.whyNotWrite();
         if (whyNotWrite.isPresent()) writes.refuseWaiting(whyNotWrite.get());
@@ -447,12 +453,21 @@ public final class Replica implements GroupReplica {
             case SnapshotMessage.Offer(Manifest offered)
                     when corruptionChecker.isHealthy()
                             && snapshots.asksNeighbours(nowNanos, from, offered) -> {}
-            case SnapshotMessage message -> snapshots.receive(nowNanos, from, message);
+            case SnapshotMessage message -> {
+                snapshots.receive(nowNanos, from, message);
+                // A snapshot that the member refuses may have a damaged file of this node's store.
+                if (message instanceof SnapshotMessage.Ended ended
+                        && ended.outcome() == SnapshotMessage.Outcome.FAILED)
+                    ports.states().verify();
+            }
             case DigestMessage message -> corruptionChecker.receive(from, message);
             case ReplicaHealth.Report report -> health.receive(nowNanos, from, report.health());
             case LeadershipCheck.Request check -> confirm(from, check);
             case ReadBarrier barrier -> writes.enqueue(nowNanos, barrier);
-            case PeerMessage message -> step(new Input.Received(from, message));
+            case PeerMessage message -> {
+                corruptionChecker.heardFrom(from);
+                step(new Input.Received(from, message));
+            }
         }
     }
 
@@ -577,6 +592,7 @@ public final class Replica implements GroupReplica {
         while (mayApply() && applier.isDue(nowNanos)) {
             long epoch = state.epoch();
             Optional<Integer> count = applier.applyBatch(nowNanos, this::applied);
+            if (count.isEmpty() && state.damage().isPresent()) break;
             if (count.isEmpty()) {
                 leaderHealth.stalled(nowNanos);
                 ports.observer().storeStalled();
@@ -592,6 +608,7 @@ public final class Replica implements GroupReplica {
         }
         if (isCommitAwaited && engineView.leads()) step(new Input.AnnounceCommit());
         isCommitAwaited = false;
+        corruptionChecker.checkStore();
         if (corruptionChecker.awaitsReplacement() && applier.abandon())
             step(new Input.StateDiscarded());
     }
@@ -679,7 +696,7 @@ public final class Replica implements GroupReplica {
         @Override
         public long commitIndex() {
             return corruptionChecker.awaitsReplacement()
-                    ? state.applied().index()
+                    ? replacedIndex()
                     : engineView.commitIndex();
         }
 
@@ -730,7 +747,7 @@ public final class Replica implements GroupReplica {
 
         @Override
         public void requestState(NodeId member) {
-            snapshots.requestState(member, state.applied().index());
+            snapshots.requestState(member, replacedIndex());
         }
 
         @Override
@@ -762,6 +779,11 @@ public final class Replica implements GroupReplica {
         public void event(DigestEvent event) {
             ports.observer().digest(event);
         }
+    }
+
+    /** The index that a snapshot must exceed to replace a corrupt state, and to meet the log. */
+    private long replacedIndex() {
+        return Math.max(state.applied().index(), ports.states().releasedAtStart() - 1);
     }
 
     private void abandon(Failure failure) {

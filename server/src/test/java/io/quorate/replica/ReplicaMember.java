@@ -380,7 +380,7 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
     @Override
     public void digest(DigestEvent event) {
         switch (event) {
-            case DigestEvent.Quarantined _ -> isQuarantined = true;
+            case DigestEvent.Quarantined _, DigestEvent.Damaged _ -> isQuarantined = true;
             case DigestEvent.Cleared _ -> isQuarantined = false;
             case DigestEvent.Replaced _ -> {
                 isQuarantined = false;

@@ -128,7 +128,9 @@ public final class StateThread implements StateWorker.TaskRunner {
     public boolean closeDirectories(Duration timeout, Flush flush) throws IOException {
         if (!hasEndedWithin(timeout)) return false;
         try (directories) {
-            if (flush == Flush.FIRST && !directories.flush())
+            if (flush == Flush.FIRST
+                    && !directories.flush()
+                    && directories.live().damage().isEmpty())
                 LOG.warn(
                         "did not flush the store, because the disk is full: the journal has"
                                 + " all its data");

@@ -110,7 +110,7 @@ final class RocksCursor implements StoreCursor {
         try {
             iterator.status();
         } catch (RocksDBException failure) {
-            throw RocksStore.failed("a scan", failure);
+            throw view.store.failed("a scan", failure);
         }
     }
 

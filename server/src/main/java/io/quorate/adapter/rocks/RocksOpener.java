@@ -3,6 +3,7 @@ package io.quorate.adapter.rocks;
 import io.quorate.core.Bytes;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreDamagedException;
 
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -74,13 +75,15 @@ final class RocksOpener {
             db = openFunction.open(options, directory.toString(), families, handles);
         } catch (RocksDBException failure) {
             tuning.close();
-            throw new StoreOpenException(directory, failure.getMessage(), failure);
+            throw refusal(directory, failure);
         }
         RocksStore store = new RocksStore(db, tuning, handles, listener);
         boolean isKnown = false;
         try {
             requireKnownFormat(directory, store);
             isKnown = true;
+        } catch (StoreDamagedException damaged) {
+            throw new StoreOpenException(damaged);
         } finally {
             if (!isKnown) store.close();
         }
@@ -111,7 +114,18 @@ final class RocksOpener {
         } catch (IOException failure) {
             throw new StoreOpenException(directory, failure.toString(), failure);
         }
-        throw new StoreOpenException(directory, "it has a " + orphan + ", and CURRENT is missing");
+        throw damaged(directory, "it has a " + orphan + ", and CURRENT is missing");
+    }
+
+    private static StoreOpenException refusal(Path directory, RocksDBException failure) {
+        return RocksStore.isDamage(failure)
+                ? damaged(directory, failure.getMessage())
+                : new StoreOpenException(directory, failure.getMessage(), failure);
+    }
+
+    private static StoreOpenException damaged(Path directory, String damage) {
+        return new StoreOpenException(
+                new StoreDamagedException(RocksStore.describe(directory, damage)));
     }
 
     /** Whether a database has the family VALUES. Throws if it has a family that is unknown. */
@@ -121,7 +135,7 @@ final class RocksOpener {
         try (Options options = new Options()) {
             found = RocksDB.listColumnFamilies(options, directory.toString());
         } catch (RocksDBException failure) {
-            throw new StoreOpenException(directory, failure.getMessage(), failure);
+            throw refusal(directory, failure);
         }
         for (byte[] name : found) {
             if (known.stream().anyMatch(family -> Arrays.equals(family, name))) continue;

@@ -6,6 +6,7 @@ import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.core.store.StoreView;
 
 import org.rocksdb.Checkpoint;
@@ -29,18 +30,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * A store on RocksDB, with RocksDB's own write-ahead log turned off. A crash loses the unflushed
  * writes, up to the same point in all column families; they are replayed from the journal.
  *
  * <p>Threads may share it as {@link Store} says. Writes never block. A disk error in a read, a
- * write or a flush is an {@link InvariantViolation}, except for a full disk, which only makes the
- * store refuse writes.
+ * write or a flush is an {@link InvariantViolation}, except for a full disk or a wrong checksum,
+ * which only make the store refuse writes.
  */
 public final class RocksStore implements Store {
 
@@ -56,6 +59,9 @@ public final class RocksStore implements Store {
     private static final int SEPARATE_BYTES_MIN = 2 << 10;
 
     private static final long LOCK_POLL_NANOS = 10_000_000;
+
+    private static final Pattern MISSING_FILE =
+            Pattern.compile("(\\.sst|\\.blob|MANIFEST-\\d+): No such file or directory");
 
     private final RocksDB db;
     private final RocksTuning tuning;
@@ -86,6 +92,7 @@ public final class RocksStore implements Store {
     private final WriteThrottle throttle = new WriteThrottle(this::delayedRate, System::nanoTime);
     private final AtomicInteger gets = new AtomicInteger();
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<String> damage = new AtomicReference<>();
 
     /** Takes an open database and the handles of its families, by {@link ColumnFamily#ordinal}. */
     RocksStore(
@@ -195,7 +202,7 @@ public final class RocksStore implements Store {
             tuning.budget().wrote(rows.bytes());
             return true;
         } catch (RocksDBException failure) {
-            if (!wouldWait(failure)) throw failed("a write", failure);
+            if (!wouldWait(failure) && !recordsDamage(failure)) throw failed("a write", failure);
             throttle.refused(rows.bytes());
             return false;
         } finally {
@@ -221,7 +228,39 @@ public final class RocksStore implements Store {
 
     @Override
     public boolean isThrottled() {
-        return throttle.isWaiting();
+        return throttle.isWaiting() || damage.get() != null;
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return Optional.ofNullable(damage.get());
+    }
+
+    @Override
+    public void markDamaged(String found) {
+        if (damage.compareAndSet(null, found)) BlobCheck.logDamagedFiles(directory(), found);
+    }
+
+    private Path directory() {
+        return Path.of(db.getName());
+    }
+
+    /** Returns whether a failure shows damage, and if so records it. */
+    private boolean recordsDamage(RocksDBException failure) {
+        if (!isDamage(failure)) return false;
+        markDamaged(describe(directory(), failure.getMessage()));
+        return true;
+    }
+
+    /** Whether a file has a wrong checksum or is gone. RocksDB has no code for the latter. */
+    static boolean isDamage(RocksDBException failure) {
+        Status status = failure.getStatus();
+        return (status != null && status.getCode() == Status.Code.Corruption)
+                || MISSING_FILE.matcher(String.valueOf(failure.getMessage())).find();
+    }
+
+    static String describe(Path directory, String damage) {
+        return "the store in " + directory + " is damaged: " + damage;
     }
 
     private long delayedRate() {
@@ -266,7 +305,7 @@ public final class RocksStore implements Store {
 
     @Override
     public boolean flush() {
-        if (isStoppedForSpace()) return false;
+        if (isStopped()) return false;
         guard.acquire();
         try {
             long begun = System.nanoTime();
@@ -275,7 +314,7 @@ public final class RocksStore implements Store {
             tuning.budget().flushed(this);
             return true;
         } catch (RocksDBException failure) {
-            if (isNoSpace(failure)) return false;
+            if (isNoSpace(failure) || recordsDamage(failure)) return false;
             throw failed("a flush", failure);
         } finally {
             guard.release();
@@ -311,6 +350,7 @@ public final class RocksStore implements Store {
             if (has(ColumnFamily.VALUES)) readAllValues();
             return Optional.empty();
         } catch (RocksDBException failure) {
+            recordsDamage(failure);
             return Optional.of(String.valueOf(failure.getMessage()));
         } finally {
             guard.release();
@@ -369,6 +409,11 @@ public final class RocksStore implements Store {
         return isStoppedBy(RocksStore::isNoSpace);
     }
 
+    /** Whether the store's files must not change now, for lack of space or because of damage. */
+    private boolean isStopped() {
+        return isStoppedForSpace() || damage.get() != null;
+    }
+
     private boolean isStoppedBy(Predicate<RocksDBException> cause) {
         if (!guard.tryAcquire()) return false;
         try (var nothing = new WriteBatch()) {
@@ -376,7 +421,7 @@ public final class RocksStore implements Store {
                 db.write(writeOptions, nothing);
             return false;
         } catch (RocksDBException failure) {
-            return cause.test(failure);
+            return !recordsDamage(failure) && cause.test(failure);
         } finally {
             guard.release();
         }
@@ -389,7 +434,7 @@ public final class RocksStore implements Store {
 
     /** Starts a background flush of the active memtables. Returns false if it could not. */
     boolean beginFlush() {
-        if (isStoppedForSpace()) return false;
+        if (isStopped()) return false;
         try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             return attempt(() -> flushAll(options));
         }
@@ -403,7 +448,7 @@ public final class RocksStore implements Store {
 
     /** Does all {@link ManualCompactor manual compaction} that is possible now. */
     void compactNow() {
-        if (!isStoppedForSpace()) attempt(() -> withFixedFamilies(compactor::compactNow));
+        if (!isStopped()) attempt(() -> withFixedFamilies(compactor::compactNow));
     }
 
     /** Runs one manual compaction step. The next write or flush reports any disk error. */
@@ -411,8 +456,10 @@ public final class RocksStore implements Store {
         if (!guard.tryAcquire()) return ManualCompactor.Progress.DONE;
         familyLock.readLock().lock();
         try {
+            if (damage.get() != null) return ManualCompactor.Progress.DONE;
             return isStoppedForSpace() ? ManualCompactor.Progress.LATER : compactor.step();
         } catch (RocksDBException refused) {
+            recordsDamage(refused);
             return ManualCompactor.Progress.LATER;
         } finally {
             familyLock.readLock().unlock();
@@ -441,6 +488,7 @@ public final class RocksStore implements Store {
             work.run();
             return true;
         } catch (RocksDBException refused) {
+            recordsDamage(refused);
             return false;
         } finally {
             guard.release();
@@ -514,7 +562,13 @@ public final class RocksStore implements Store {
         return String.valueOf(failure.getMessage()).contains("quota exceeded");
     }
 
-    static InvariantViolation failed(String what, RocksDBException failure) {
+    /**
+     * The error for a failed call.
+     *
+     * @throws StoreDamagedException instead, if the failure shows damage
+     */
+    InvariantViolation failed(String what, RocksDBException failure) {
+        if (recordsDamage(failure)) throw new StoreDamagedException(damage.get());
         return new InvariantViolation(
                 what + " of the store failed: " + failure.getMessage(), failure);
     }

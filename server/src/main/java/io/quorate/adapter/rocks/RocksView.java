@@ -28,7 +28,7 @@ final class RocksView implements StoreView {
     final RocksDB db;
     final CloseGuard guard;
     final ReadOptions readOptions;
-    private final RocksStore store;
+    final RocksStore store;
     private final Snapshot snapshot;
     private final ReadOptions unverifiedOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.quorate.adapter.rocks;
 
+import io.quorate.core.store.StoreDamagedException;
+
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -10,6 +12,10 @@ import java.nio.file.Path;
 public final class StoreOpenException extends IOException {
 
     private static final long serialVersionUID = 1L;
+
+    StoreOpenException(StoreDamagedException damaged) {
+        super(damaged.getMessage(), damaged);
+    }
 
     StoreOpenException(Path directory, String detail) {
         this(directory, detail, null);

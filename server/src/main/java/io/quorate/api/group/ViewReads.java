@@ -124,8 +124,8 @@ public record ViewReads(
                     T result;
                     try {
                         result = query.apply(view);
-                    } catch (IllegalStateException storeIsClosed) {
-                        caller.failed(new Failure.ShuttingDown());
+                    } catch (IllegalStateException unreadable) {
+                        caller.failed(Failure.ofStore(unreadable));
                         return;
                     } finally {
                         close(view);

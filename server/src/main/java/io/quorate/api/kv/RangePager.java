@@ -164,9 +164,9 @@ final class RangePager {
             }
             if (!isFinished && call.isCancelled()) finish(from);
             else if (!isFinished) pause(from);
-        } catch (IllegalStateException storeIsClosed) {
+        } catch (IllegalStateException unreadable) {
             finish(from);
-            caller.failed(new Failure.ShuttingDown());
+            caller.failed(Failure.ofStore(unreadable));
         }
     }
 

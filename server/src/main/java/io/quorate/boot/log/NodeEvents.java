@@ -29,6 +29,12 @@ import java.util.stream.Collectors;
  */
 public final class NodeEvents implements ReplicaObserver {
 
+    /** What follows from a damaged store, and the way out if nobody can repair it. */
+    public static final String DAMAGE_ADVICE =
+            "This replica serves nothing until another one has repaired it. If there is no other"
+                    + " copy, restore a backup (--restore-from): see 'A damaged store' in"
+                    + " docs/operators/corruption.md";
+
     private final GroupId group;
     private final EngineKind engine;
     private final GroupLogger log;
@@ -260,6 +266,11 @@ public final class NodeEvents implements ReplicaObserver {
                         Kind.ALARM,
                         "this node's data is wrong: it serves no reads until the data is"
                                 + " replaced");
+            }
+            case DigestEvent.Damaged(String damage) -> {
+                digests.quarantined();
+                log.error("{}. {}", damage, DAMAGE_ADVICE);
+                show(Kind.ALARM, damage);
             }
             case DigestEvent.Replaced _ -> {
                 digests.replaced();

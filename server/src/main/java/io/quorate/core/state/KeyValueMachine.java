@@ -60,6 +60,7 @@ import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreDamagedException;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -382,12 +383,25 @@ public final class KeyValueMachine {
      *     Limits#APPLY_BYTES_MAX} at most
      * @return one outcome for each applied entry. The list is empty if the call only did one step
      *     of an unfinished {@link BulkDeletion}. The Optional is empty if the store cannot accept
-     *     writes now: nothing has changed, and the caller must retry later
+     *     writes now: nothing has changed, and the caller must retry later, unless there is {@link
+     *     #damage}
      */
     public Optional<List<Outcome>> apply(List<Entry> entries) {
         if (entries.isEmpty()) return Optional.of(List.of());
         events.clear();
         if (store.isThrottled()) return Optional.empty();
+        try {
+            return applyBatch(entries);
+        } catch (StoreDamagedException damaged) {
+            executor.endBatch();
+            batch.clear();
+            events.clear();
+            tables.forEach(StateTable::begin);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<List<Outcome>> applyBatch(List<Entry> entries) {
         tables.forEach(StateTable::begin);
         if (deletion.isEmpty()) deletion = beginDeletion(entries.getFirst());
         if (deletion.isPresent() && !deletion.get().isReady())
@@ -689,6 +703,11 @@ public final class KeyValueMachine {
                 version.now() >= ClusterVersion.WITH_SEPARATE_VALUES
                         && store.separates(made.tail().size());
         return isSeparate ? made.asStub(digest.of(row, made)) : made;
+    }
+
+    /** What is wrong with the store's files; see {@link Store#damage}. */
+    public Optional<String> damage() {
+        return store.damage();
     }
 
     /** How many bytes the state takes on the disk, roughly. */

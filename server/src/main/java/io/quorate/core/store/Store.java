@@ -84,6 +84,18 @@ public interface Store extends RowSource, AutoCloseable {
     /** The value that the row would have after a crash now. May read the disk. */
     Optional<Bytes> durable(ColumnFamily family, Bytes key);
 
+    /**
+     * What is wrong with this store's files, once a read or background work has found out. A
+     * damaged store refuses writes and flushes, and a read of a damaged part throws {@link
+     * StoreDamagedException}. Any thread may ask.
+     */
+    default Optional<String> damage() {
+        return Optional.empty();
+    }
+
+    /** Records {@link #damage} that was found in a copy of this store's files. Thread-safe. */
+    default void markDamaged(String damage) {}
+
     /** About how many bytes the rows take on the disk. */
     long bytes();
 

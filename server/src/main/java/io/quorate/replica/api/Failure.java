@@ -3,6 +3,7 @@ package io.quorate.replica.api;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.session.Floor;
+import io.quorate.core.store.StoreDamagedException;
 
 import java.util.Optional;
 
@@ -129,5 +130,12 @@ public sealed interface Failure {
             case Refusal.WouldLoseQuorum _ -> new WouldLoseQuorum();
             case Refusal.TransferFailed _ -> new TransferTimedOut();
         };
+    }
+
+    /** The failure of a read whose store was closed, or is damaged. */
+    static Failure ofStore(IllegalStateException unreadable) {
+        return unreadable instanceof StoreDamagedException
+                ? new StateCorrupt()
+                : new ShuttingDown();
     }
 }

@@ -35,6 +35,9 @@ import java.util.function.Consumer;
  * state from that majority. Until then its state is quarantined: the member serves no reads, does
  * not lead and sends no snapshots. Its log is still good, so it continues to vote and to
  * acknowledge entries.
+ *
+ * <p>A member whose store is damaged can apply nothing more, not even a comparison. So it needs no
+ * verdict, and takes the state of any member that is healthy.
  */
 public final class CorruptionChecker implements Timed {
 
@@ -113,6 +116,7 @@ public final class CorruptionChecker implements Timed {
      */
     private SortedSet<NodeId> majority = Collections.emptySortedSet();
 
+    private boolean isDamaged;
     private boolean isRequested;
     private boolean isInFlight;
 
@@ -148,6 +152,23 @@ public final class CorruptionChecker implements Timed {
      */
     public void begin() {
         if (!isHealthy()) quarantine();
+        checkStore();
+    }
+
+    /** Quarantines the replica if its store has found damage, on whichever thread. */
+    public void checkStore() {
+        if (isDamaged || state.damage().isEmpty()) return;
+        isDamaged = true;
+        rows = RowStatus.CORRUPT;
+        scrubber.abort();
+        owner.event(new DigestEvent.Damaged(state.damage().orElseThrow()));
+        owner.quarantined();
+        stop();
+    }
+
+    /** Notes a member as a source for a repair. A store that did not open names no members. */
+    public void heardFrom(NodeId member) {
+        if (isDamaged) sources.add(member);
     }
 
     /** Whether the state may be served: it has no known corruption, and awaits no replacement. */
@@ -161,7 +182,7 @@ public final class CorruptionChecker implements Timed {
 
     /** Whether the state is corrupt, so no entries are applied until a snapshot replaces it. */
     public boolean awaitsReplacement() {
-        return !majority.isEmpty();
+        return isDamaged || !majority.isEmpty();
     }
 
     /** Whether replicas differ and no majority agrees. The group then takes no writes. */
@@ -194,7 +215,7 @@ public final class CorruptionChecker implements Timed {
         else waiters.add(new Waiter(callback, comparisons + COMPARISONS_TO_AWAIT));
     }
 
-    /** Completes all waiting calls, because the node is stopping. */
+    /** Completes all waiting calls, because this replica will apply no comparison for them. */
     public void stop() {
         waiters.forEach(waiter -> waiter.callback.accept(status()));
         waiters.clear();
@@ -202,19 +223,19 @@ public final class CorruptionChecker implements Timed {
 
     @Override
     public void tick(long nowNanos) {
-        scrubber.tick(nowNanos);
+        if (!isDamaged) scrubber.tick(nowNanos);
         if (shouldCompare() && compareThrottle.tryAcquire(nowNanos)) compare();
         if (shouldRequestComparison() && requestThrottle.tryAcquire(nowNanos)) {
             owner.send(engineView.leader().orElseThrow(), DigestMessage.comparisonRequest(claim()));
         }
         if (shouldRequestState() && stateRequestThrottle.tryAcquire(nowNanos)) {
-            owner.requestState(sources.next(majority));
+            sources.next(majority).ifPresent(owner::requestState);
         }
     }
 
     @Override
     public void arm(Alarm alarm) {
-        scrubber.arm(alarm);
+        if (!isDamaged) scrubber.arm(alarm);
         compareThrottle.arm(alarm, this::shouldCompare);
         requestThrottle.arm(alarm, this::shouldRequestComparison);
         stateRequestThrottle.arm(alarm, this::shouldRequestState);
@@ -362,6 +383,7 @@ public final class CorruptionChecker implements Timed {
     /** Resets the checks after a snapshot install. The snapshot's rows are already verified. */
     public void installed() {
         if (!isHealthy()) owner.event(new DigestEvent.Replaced());
+        isDamaged = false;
         rows = RowStatus.INTACT;
         majority = Collections.emptySortedSet();
         sources.reset();

@@ -17,6 +17,9 @@ public sealed interface DigestEvent {
      */
     record Quarantined(SortedSet<NodeId> majority) implements DigestEvent {}
 
+    /** A file of the store is damaged, and the state is quarantined until it is replaced. */
+    record Damaged(String damage) implements DigestEvent {}
+
     /** This node replaced its state with a correct one. */
     record Replaced() implements DigestEvent {}
 

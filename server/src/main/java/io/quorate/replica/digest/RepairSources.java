@@ -11,13 +11,15 @@ import java.util.TreeSet;
 /**
  * The members from which a corrupt replica may fetch a snapshot: the majority that agreed on a
  * different state digest. A corrupt replica applies no further entries, so it never updates this
- * set. If all these members leave the cluster, it fetches from the leader, as a new member would.
+ * set. If all these members leave the cluster, it fetches from the leader, as a new member would. A
+ * replica whose store is damaged knows no majority, and asks all members in turn.
  */
 final class RepairSources {
 
     private final NodeId self;
     private final EngineView engineView;
     private final Set<NodeId> substitutes = new TreeSet<>();
+    private final Set<NodeId> heardFrom = new TreeSet<>();
     private Optional<NodeId> lastRequested = Optional.empty();
 
     RepairSources(NodeId self, EngineView engineView) {
@@ -37,15 +39,29 @@ final class RepairSources {
     }
 
     /** The next member to ask for a snapshot: round-robin over those with the majority's hash. */
-    NodeId next(SortedSet<NodeId> majority) {
-        NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
-        lastRequested = Optional.of(next);
-        return next;
+    Optional<NodeId> next(SortedSet<NodeId> majority) {
+        lastRequested =
+                majority.isEmpty()
+                        ? afterTheLast(others())
+                        : substitute(majority).or(() -> afterTheLast(majority));
+        return lastRequested;
+    }
+
+    void add(NodeId member) {
+        heardFrom.add(member);
+    }
+
+    private SortedSet<NodeId> others() {
+        var others = new TreeSet<>(engineView.members().ids());
+        if (others.isEmpty()) others.addAll(heardFrom);
+        others.remove(self);
+        return others;
     }
 
     /** Forgets the sources, because the state has been replaced. */
     void reset() {
         substitutes.clear();
+        heardFrom.clear();
         lastRequested = Optional.empty();
     }
 
@@ -54,7 +70,9 @@ final class RepairSources {
         return engineView.leader().filter(leader -> !leader.equals(self));
     }
 
-    private NodeId afterTheLast(SortedSet<NodeId> majority) {
-        return lastRequested.map(new TreeSet<>(majority)::higher).orElse(majority.first());
+    private Optional<NodeId> afterTheLast(SortedSet<NodeId> members) {
+        return lastRequested
+                .map(new TreeSet<>(members)::higher)
+                .or(() -> members.stream().findFirst());
     }
 }

@@ -4,6 +4,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.store.StoreDamagedException;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
@@ -34,7 +36,11 @@ public final class ReadServer {
     }
 
     void serve(ReadCallback callback, ReplicaPosition at) {
-        callback.serve(state, at);
+        try {
+            callback.serve(state, at);
+        } catch (StoreDamagedException damaged) {
+            callback.failed(new Failure.StateCorrupt());
+        }
     }
 
     /** The leader, if it is another member: a hint for the reads that this replica cannot serve. */

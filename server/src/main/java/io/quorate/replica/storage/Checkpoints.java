@@ -2,6 +2,7 @@ package io.quorate.replica.storage;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
 import io.quorate.replica.snapshot.Manifest;
@@ -48,6 +49,9 @@ final class Checkpoints {
         } catch (IOException unreadable) {
             disk.deleteDirectory(name);
             throw unreadable;
+        } catch (StoreDamagedException damaged) {
+            disk.deleteDirectory(name);
+            throw new IOException(damaged.getMessage(), damaged);
         }
     }
 

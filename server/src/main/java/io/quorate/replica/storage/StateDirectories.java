@@ -6,6 +6,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFullException;
 import io.quorate.replica.snapshot.Manifest;
@@ -31,6 +32,7 @@ public final class StateDirectories implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final long initialSnapshotIndex;
 
+    private long releasedAtStart;
     private long liveNumber;
     private Store live;
     private Optional<IncomingSnapshot> incoming = Optional.empty();
@@ -81,6 +83,23 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
+     * Takes the directories of a state that is too damaged to open. Its files stay as they are,
+     * until a replacement is installed.
+     *
+     * @param released the last entry that the journal has dropped
+     */
+    public static StateDirectories ofDamaged(
+            StateDisk disk, StoreFactory stores, StateKind kind, String damage, long released)
+            throws IOException {
+        long number = Math.max(1, StateNames.liveNumber(disk.root()));
+        var directories =
+                new StateDirectories(disk, stores, kind, number, new UnopenedStore(damage));
+        if (StateNames.liveNumber(disk.root()) == 0) directories.mark(number);
+        directories.releasedAtStart = released;
+        return directories;
+    }
+
+    /**
      * Deletes a half-created database that an interrupted first start may have left. A database
      * without any table (SST) file has never stored a row, and may lack files that it needs to
      * open.
@@ -112,6 +131,19 @@ public final class StateDirectories implements AutoCloseable {
         return initialSnapshotIndex;
     }
 
+    /**
+     * If the store did not open: the last entry that the journal had dropped, which a replacement
+     * must include. Otherwise 0. Thread-safe.
+     */
+    public long releasedAtStart() {
+        return releasedAtStart;
+    }
+
+    /** Checks all files of the live store, which records what is wrong as its damage. */
+    public void verify() {
+        if (live.damage().isEmpty()) stores.whyCorrupt(live);
+    }
+
     /** Makes the live state durable. Returns false if there is no space for it. */
     public boolean flush() {
         return live.flush();
@@ -124,7 +156,14 @@ public final class StateDirectories implements AutoCloseable {
 
     /** Takes a snapshot of the live state; empty if there is no space or nothing is applied yet. */
     public Optional<Manifest> takeSnapshot() throws IOException {
-        return checkpoints.take(live);
+        if (live.damage().isPresent()) throw new IOException(live.damage().get());
+        try {
+            return checkpoints.take(live);
+        } catch (IOException failed) {
+            // A checkpoint shares or copies the live store's files, and so their damage.
+            StoreDamagedException.damageOf(failed).ifPresent(live::markDamaged);
+            throw failed;
+        }
     }
 
     /** Reads part of a file of a snapshot that this node took; empty if there is no such file. */

@@ -1,7 +1,9 @@
 package io.quorate.replica.storage;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.api.Flusher;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.digest.ScrubReads;
@@ -22,7 +24,8 @@ import java.util.function.Consumer;
  * node, an actor in the simulator, and the test itself in unit tests.
  *
  * <p>A failure to install another member's snapshot is reported to the replica as a result. If work
- * on this node's own state fails, the task throws, and its runner must handle the failure.
+ * on this node's own state fails, the task throws, and its runner must handle the failure. Damage
+ * is no such failure: the replica learns of it from its store.
  */
 public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
 
@@ -93,7 +96,7 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
                         return work.run();
                     } catch (DiskFullException full) {
                         return new SnapshotResult.NoSpace(snapshot, full.toString());
-                    } catch (IOException refused) {
+                    } catch (IOException | StoreDamagedException refused) {
                         return new SnapshotResult.Failed(snapshot, refused.toString());
                     }
                 });
@@ -106,6 +109,9 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
         } catch (IOException failed) {
             runner.snapshotFailed(failed);
             return Optional.empty();
+        } catch (StoreDamagedException damaged) {
+            runner.snapshotFailed(new IOException(damaged.getMessage(), damaged));
+            return Optional.empty();
         }
     }
 
@@ -116,13 +122,29 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
 
     @Override
     public void flushUpTo(long index) {
-        runner.post(
-                Cost.FORCE,
-                () -> {
-                    boolean isDurable = directories.durableApplied().index() >= index;
-                    if (!isDurable && !directories.flush()) runner.noSpaceToFlush();
-                    inputs.accept(new ReplicaInput.Flushed(directories.durableApplied()));
-                });
+        runner.post(Cost.FORCE, () -> inputs.accept(new ReplicaInput.Flushed(flush(index))));
+    }
+
+    /** Returns the last durable entry, which a damaged store may be unable to tell. */
+    private LogId flush(long index) {
+        try {
+            boolean isDurable = directories.durableApplied().index() >= index;
+            if (!isDurable && !directories.flush() && directories.live().damage().isEmpty())
+                runner.noSpaceToFlush();
+            return directories.durableApplied();
+        } catch (StoreDamagedException damaged) {
+            return LogId.NONE;
+        }
+    }
+
+    /** Checks all files of the live store. It records what is wrong as its {@code damage}. */
+    public void verify() {
+        runner.post(Cost.BLOCK, directories::verify);
+    }
+
+    /** See {@link StateDirectories#releasedAtStart}. */
+    public long releasedAtStart() {
+        return directories.releasedAtStart();
     }
 
     @Override

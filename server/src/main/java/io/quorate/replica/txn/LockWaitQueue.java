@@ -6,6 +6,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.txn.Footprint;
 import io.quorate.core.state.txn.LockSet;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReplicaInput;
@@ -138,10 +139,17 @@ public final class LockWaitQueue {
 
     /** The keys that a command locks or waits for; none if authorization will refuse it anyway. */
     private Footprint footprint(Command command) {
-        if (state.denies(command)) return new Footprint(List.of(), List.of(), false);
-        return command.withoutUser() instanceof Command.RevokeLease revoke
-                ? new Footprint(List.of(), state.keysOfLease(revoke.lease(), LEASE_KEYS_MAX), false)
-                : Footprint.of(command);
+        var none = new Footprint(List.of(), List.of(), false);
+        try {
+            if (state.denies(command)) return none;
+            return command.withoutUser() instanceof Command.RevokeLease revoke
+                    ? new Footprint(
+                            List.of(), state.keysOfLease(revoke.lease(), LEASE_KEYS_MAX), false)
+                    : Footprint.of(command);
+        } catch (StoreDamagedException damaged) {
+            // The command need not wait, because apply checks the locks again.
+            return none;
+        }
     }
 
     private boolean isQuiet() {

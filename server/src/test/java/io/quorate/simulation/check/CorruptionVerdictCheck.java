@@ -47,6 +47,7 @@ public final class CorruptionVerdictCheck {
                 isQuarantined = true;
                 if (!quarantined.majority().isEmpty()) world.hit(Situation.ROT_FOUND_BY_THE_OTHERS);
             }
+            case DigestEvent.Damaged _ -> isQuarantined = true;
             case DigestEvent.Replaced _ -> {
                 isQuarantined = false;
                 world.hit(Situation.STATE_REPLACED);
