@@ -104,6 +104,8 @@ final class FullDiskPolicy {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
             case Command.ChangePlacement(PlacementChange.DeletePartitions _) -> Need.NOTHING;
+            // The deletion of a keyspace waits for its last revision to be recorded.
+            case Command.RecordRevision _ -> Need.NOTHING;
             // These commands delete the keys of expired leases, and recording those deletes takes
             // space. But the same commands also free space, by purging the rows of deleted
             // keyspaces. So they are allowed on a full disk while a purge is pending.

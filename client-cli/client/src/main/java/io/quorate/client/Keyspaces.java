@@ -137,9 +137,32 @@ public final class Keyspaces {
             TenantSettings settings,
             String source,
             long baseRevision) {
-        var request = creation(name, limits).toBuilder();
+        return createLoading(name, limits, settings, source, baseRevision, 0);
+    }
+
+    /**
+     * Creates a loading keyspace whose revisions will also be above a floor. Without one, they are
+     * above those that the source and this cluster have given out.
+     *
+     * @param revisionFloor the highest revision that clients have seen elsewhere, at most 2^52; or
+     *     0
+     */
+    public KeyspaceLoader createLoading(
+            String name,
+            KeyspaceLimits limits,
+            TenantSettings settings,
+            String source,
+            long baseRevision,
+            long revisionFloor) {
+        var request = creation(name, limits).toBuilder().setRevisionFloor(revisionFloor);
         request.getLoadingBuilder().setSource(source).setBaseRevision(baseRevision);
         KeyspaceState made = createTenant(request, settings);
+        // A leader of an older release ignores the floor.
+        if (revisionFloor != 0 && state(name).header().revision() < revisionFloor) {
+            delete(name);
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, "this cluster's release has no floor of revisions");
+        }
         return new KeyspaceLoader(inGroupOf(made.keyspace()), source, baseRevision);
     }
 

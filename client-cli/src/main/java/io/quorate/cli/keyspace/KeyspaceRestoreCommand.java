@@ -44,8 +44,9 @@ import java.util.concurrent.atomic.AtomicLong;
             "",
             "kvctl checks all of FILE first. The keyspace gets a group of its own, and the limits",
             "in FILE unless you give others. Keys keep their revisions and leases, and then the",
-            "revision jumps. If the restore stops, the keyspace stays loading, and the same",
-            "command continues it. --timeout limits each request, not the whole command.",
+            "revision jumps above all that the cluster has given out. If the restore stops, the",
+            "keyspace stays loading, and the same command continues it. --timeout limits each",
+            "request, not the whole command.",
             "",
             "Examples:",
             "  kvctl keyspace restore shop.qs --owner shop",
@@ -53,6 +54,8 @@ import java.util.concurrent.atomic.AtomicLong;
             "  kvctl keyspace restore backup.qs --from shop"
         })
 final class KeyspaceRestoreCommand extends Subcommand {
+
+    private static final long REVISION_FLOOR_MAX = 1L << 52;
 
     @Parameters(
             paramLabel = "FILE",
@@ -79,12 +82,22 @@ final class KeyspaceRestoreCommand extends Subcommand {
             description = "How many members hold the keys: 1 to 7. Default: all members")
     private Optional<Integer> copies;
 
+    @Option(
+            names = "--revision-floor",
+            paramLabel = "REVISION",
+            description =
+                    "Jump above this revision too: the highest that clients have seen in"
+                            + " another cluster.")
+    private long floor;
+
     @Mixin private TenantOptions tenant;
     @Mixin private KeyspaceOptions options;
 
     @Override
     protected int run(KvClient client) throws IOException {
         copies.ifPresent(number -> checkRange("--copies", number, 1, GroupCommand.COPIES_MAX));
+        if (floor < 0 || floor > REVISION_FLOOR_MAX)
+            throw usageError("--revision-floor is from 0 to 2^52");
         boolean isStream = file.toString().equals("-");
         if (isStream) rejectOptions("with standard input", "--from");
         else if (Files.notExists(file)) return refuse("NO_FILE", "there is no file " + file);
@@ -164,6 +177,12 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                 + what
                                 + ": delete it, or choose another name with --as");
             }
+            if (existing.get().header().revision() < floor)
+                return refuseUnchanged(
+                        "KEYSPACE_EXISTS",
+                        "the keyspace "
+                                + name
+                                + " began to load without this --revision-floor: delete it first");
         }
         tenant.checkOwner(client);
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -226,7 +245,12 @@ final class KeyspaceRestoreCommand extends Subcommand {
         long history =
                 options.historyBytesMax().orElse(saved.keyspace().getLimits().getHistoryBytesMax());
         return keyspaces.createLoading(
-                name, limits, tenant.settings(copies, history), checked.source(), saved.revision());
+                name,
+                limits,
+                tenant.settings(copies, history),
+                checked.source(),
+                saved.revision(),
+                floor);
     }
 
     /** The load may have stopped at a limit, so limits that are given now count. */

@@ -251,11 +251,10 @@ final class RevisionImport {
         if (isLoading && state.loading().isEmpty()) return Optional.empty();
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
-        long reached =
-                state.loading()
-                        .map(KeyspaceState.Progress::revision)
-                        .orElse(state.header().revision());
         long newest = etcd.revision();
+        // A new keyspace may begin far above etcd. The cluster refuses it only if it has a history.
+        long own = state.header().revision() > newest ? 0 : state.header().revision();
+        long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         // The keyspace may have only a part of its last revision, so that one is read again.

@@ -97,6 +97,17 @@ final class KeyspacePlacement {
         requireVersion("placement", ClusterVersion.WITH_PLACEMENT);
     }
 
+    /**
+     * The route of a new group that begins above the high-water marks, if the cluster keeps them.
+     * Throws a gRPC error if it does not, and {@code floor} is not 0.
+     */
+    Route.InGroup aboveMarks(Route.InGroup route, long floor) {
+        if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
+            return route;
+        requireVersion("a floor of revisions", ClusterVersion.WITH_REVISION_MARKS);
+        return route.withFirstRevision(floor == 0 ? 1 : floor);
+    }
+
     /** Chooses the nodes of a new placed group. Throws a gRPC error if too few can take it. */
     Route.InGroup newPlacedGroup(EngineKind engine, int copies) {
         return newPlacedGroups(1, engine, copies).getFirst();

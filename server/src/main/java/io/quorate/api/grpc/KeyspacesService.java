@@ -115,10 +115,14 @@ record KeyspacesService(
                     // The keyspace's own replicas may be what leaves no room for it.
                     placement.requireNoPartitions(keyspace.getName());
                     List<Route.InGroup> groups =
-                            placement.newPartitions(
-                                    count,
-                                    placement.engine(request.getEngine()),
-                                    request.getCopies());
+                            placement
+                                    .newPartitions(
+                                            count,
+                                            placement.engine(request.getEngine()),
+                                            request.getCopies())
+                                    .stream()
+                                    .map(route -> placement.aboveMarks(route, 0))
+                                    .toList();
                     propose(
                             permit,
                             keyspace,
@@ -153,11 +157,14 @@ record KeyspacesService(
         return GrpcErrors.invalid(feature + " needs a consensus keyspace with a group of its own");
     }
 
-    private static Route withLoadOf(CreateKeyspaceRequest request, Route.InGroup route) {
-        if (!request.hasLoading()) return route;
+    private Route withLoadOf(CreateKeyspaceRequest request, Route.InGroup route) {
+        if (!request.hasLoading()) return placement.aboveMarks(route, 0);
         var load = request.getLoading();
-        return route.withLoad(
-                Optional.of(new Route.InitialLoad(load.getSource(), load.getBaseRevision())));
+        return placement
+                .aboveMarks(route, request.getRevisionFloor())
+                .withLoad(
+                        Optional.of(
+                                new Route.InitialLoad(load.getSource(), load.getBaseRevision())));
     }
 
     private static void requireConsensus(CreateKeyspaceRequest request) {

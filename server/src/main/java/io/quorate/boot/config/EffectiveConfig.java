@@ -72,6 +72,7 @@ final class EffectiveConfig {
             case MOVED_TO -> addresses.movedTo();
             case JOIN -> cluster.join();
             case RESTORE_FROM -> cluster.restoreFrom();
+            case REVISION_FLOOR -> Optional.of(cluster.revisionFloor()).filter(floor -> floor > 0);
             case NEW_CLUSTER_WAIT -> cluster.newClusterWait();
             case CLUSTER_NAME -> cluster.name();
             case CLIENT_LISTEN -> addresses.clientListen();

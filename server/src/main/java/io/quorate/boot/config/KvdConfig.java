@@ -66,6 +66,7 @@ public record KvdConfig(
      * @param join client addresses of members of the cluster to join; empty for a first member
      * @param restoreFrom the saved snapshot with which all first members begin at their first
      *     start; empty if there is none, or if the node has already begun
+     * @param revisionFloor the restored keyspaces begin above this revision; 0 if none is given
      * @param newClusterWait how long a member with a new data directory waits for silent members
      * @param repairAfter how long a member must be silent until its replicas are made again
      */
@@ -76,6 +77,7 @@ public record KvdConfig(
             SortedSet<NodeId> initialLearners,
             List<Address> join,
             Optional<Path> restoreFrom,
+            long revisionFloor,
             Duration newClusterWait,
             Duration repairAfter) {
 
@@ -87,6 +89,7 @@ public record KvdConfig(
                     initialLearners,
                     join,
                     restoreFrom,
+                    revisionFloor,
                     newClusterWait,
                     repairAfter);
         }

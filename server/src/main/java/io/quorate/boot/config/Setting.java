@@ -74,6 +74,12 @@ enum Setting {
             "Begin a new cluster with the data in this file or directory from `kvctl snapshot"
                     + " save`. Give every member of --initial-cluster the same backup and an empty"
                     + " --data-dir. Leave the flag out after the first start."),
+    REVISION_FLOOR(
+            Group.CLUSTER,
+            "REVISION",
+            "With --restore-from: begin every keyspace above this revision. Give the highest"
+                    + " that clients have seen, if the backup was restored before. Give every"
+                    + " member the same."),
     NEW_CLUSTER_WAIT(
             Group.CLUSTER,
             "DURATION",

@@ -10,6 +10,7 @@ import io.quorate.auth.limit.UserLimits;
 import io.quorate.auth.oidc.OidcSettings;
 import io.quorate.boot.config.SettingParsers.Parser;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Limits;
 import io.quorate.wire.Address;
 
 import java.nio.file.Path;
@@ -82,6 +83,9 @@ final class SettingsReader {
             String why = "a node with --join gets its data from the cluster: give one of the two";
             addProblem(Setting.RESTORE_FROM, why);
         }
+        var floor = read(Setting.REVISION_FLOOR, SettingParsers.upTo(Limits.REVISION_FLOOR_MAX));
+        if (floor.isPresent() && !given.containsKey(Setting.RESTORE_FROM))
+            addProblem(Setting.REVISION_FLOOR, "it has no effect without --restore-from");
         var moved = read(Setting.MOVED_TO, SettingParsers::members).orElse(new TreeMap<>());
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
@@ -102,6 +106,7 @@ final class SettingsReader {
                         learners,
                         join.orElse(List.of()),
                         restoreFrom,
+                        floor.orElse(0L),
                         wait,
                         repairAfter);
         var consensus = new KvdConfig.Consensus(engine, election.get(), hasLease, heartbeat.get());

@@ -82,6 +82,9 @@ final class BackupRestorer {
     private final long clusterId;
     private final StateOpener stateOpener;
 
+    /** Each group's new revision is above this: the operator's floor, and the backup's own mark. */
+    private long floor;
+
     /** The last entry of each restored state. The group's new log begins after it. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
@@ -91,13 +94,17 @@ final class BackupRestorer {
      */
     private final SortedMap<GroupId, SnapshotContents> saved = new TreeMap<>();
 
-    /** {@code founders} are the new cluster's first members. */
+    /**
+     * {@code founders} are the new cluster's first members, and {@code floor} is the operator's.
+     */
     BackupRestorer(
             NodeId self,
             Members founders,
             BackupReader backup,
             long clusterId,
+            long floor,
             StateOpener stateOpener) {
+        this.floor = floor;
         this.founders = founders;
         this.self = self;
         this.backup = backup;
@@ -114,7 +121,7 @@ final class BackupRestorer {
      */
     static void run(KvdConfig config, Path file) throws StartupException {
         try (BackupReader backup = BackupReader.open(file)) {
-            Bytes restoreId = restoreId(backup.name());
+            Bytes restoreId = restoreId(backup.name(), config.cluster().revisionFloor());
             long clusterId = clusterId(config.cluster().id(), restoreId);
             DataDirectory.createWithContent(
                     config.node().dataDir(),
@@ -133,10 +140,13 @@ final class BackupRestorer {
     /**
      * Identifies a restored cluster's initial state: a hash of the snapshot and this release's
      * restore rules. If two releases restore the same file differently, their nodes get different
-     * ids and refuse to form a cluster.
+     * ids and refuse to form a cluster. So do nodes with different floors.
      */
-    private static Bytes restoreId(Bytes snapshot) {
-        return ContentHash.of(RESTORE_SEMANTICS, snapshot);
+    private static Bytes restoreId(Bytes snapshot, long floor) {
+        Bytes id = ContentHash.of(RESTORE_SEMANTICS, snapshot);
+        return floor == 0
+                ? id
+                : ContentHash.of(id, new RowWriter(Long.BYTES).fixedLong(floor).done());
     }
 
     /**
@@ -162,7 +172,12 @@ final class BackupRestorer {
                 };
         var restorer =
                 new BackupRestorer(
-                        config.id(), config.firstMembers(), backup, clusterId, stateOpener);
+                        config.id(),
+                        config.firstMembers(),
+                        backup,
+                        clusterId,
+                        config.cluster().revisionFloor(),
+                        stateOpener);
         RosterFile roster = restorer.restoreStates();
         if (!roster.directory().locations().isEmpty()) roster.write(dataDir);
         restorer.createJournal(FileDisk.open(journal), NodeStorage.journalLimits(config));
@@ -263,7 +278,8 @@ final class BackupRestorer {
         backup.installPart(directories, part);
         var state = new KeyValueMachine(directories.live(), 0);
         saved.put(group, SnapshotContents.of(state));
-        if (!state.beginEpoch(clusterId, founders) || !directories.flush()) throw diskFull();
+        floor = Math.max(floor, state.revisionMark());
+        if (!state.beginEpoch(clusterId, founders, floor) || !directories.flush()) throw diskFull();
         return state;
     }
 

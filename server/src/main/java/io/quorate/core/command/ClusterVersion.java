@@ -87,6 +87,9 @@ public final class ClusterVersion {
     /** The version since which a recovery records what it has lost, and keeps all the rest. */
     public static final int WITH_SAFE_RECOVERY = 10;
 
+    /** The version since which group 1 keeps the high-water marks of revisions. */
+    public static final int WITH_REVISION_MARKS = 10;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_SAFE_RECOVERY;
 

@@ -228,6 +228,12 @@ public sealed interface Command {
     /** Records a new assignment of members to sites. Exists since cluster version 8. */
     record SetSites(Sites sites) implements Internal {}
 
+    /**
+     * Tells group 1 of a revision that a keyspace's group has reached, for the high-water mark of
+     * its name. Since {@link ClusterVersion#WITH_REVISION_MARKS}.
+     */
+    record RecordRevision(String keyspace, long revision) implements Internal {}
+
     /** Changes where groups live. Exists since {@link ClusterVersion#WITH_PLACEMENT}. */
     record ChangePlacement(PlacementChange change) implements Internal {}
 

@@ -67,6 +67,7 @@ public final class CommandCodec {
     private static final int CHANGE_PLACEMENT = 52;
     private static final int LOAD = 53;
     private static final int CREATE_PARTITIONED_KEYSPACE = 54;
+    private static final int RECORD_REVISION = 62;
 
     private static final int NO_FLAGS = 0;
 
@@ -132,6 +133,8 @@ public final class CommandCodec {
             case Command.CompactOlder older ->
                     head(to, COMPACT, BY_AGE).varint(older.retentionNanos());
             case Command.SkipRevisions(long revision) -> head(to, SKIP_REVISIONS).varint(revision);
+            case Command.RecordRevision(String keyspace, long revision) ->
+                    head(to, RECORD_REVISION).text(keyspace).varint(revision);
             case Command.Load load -> LoadCodec.write(head(to, LOAD), load);
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS));
@@ -292,6 +295,9 @@ public final class CommandCodec {
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
             case SKIP_REVISIONS -> new Command.SkipRevisions(reader.varint());
             case LOAD -> LoadCodec.read(reader);
+            case RECORD_REVISION ->
+                    new Command.RecordRevision(
+                            Keyspace.name(reader, reader.sized()), reader.varint());
             case KEEP_STATE -> new Command.KeepState(reader.node());
             case CREATE_KEYSPACE -> readCreateKeyspace(reader);
             case CREATE_ROUTED_KEYSPACE ->

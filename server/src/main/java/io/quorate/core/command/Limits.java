@@ -136,6 +136,12 @@ public final class Limits {
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
+     * The highest floor of revisions that an operator may give. Half of the numbers that JSON holds
+     * exactly lie above it.
+     */
+    public static final long REVISION_FLOOR_MAX = 1L << 52;
+
+    /**
      * The highest revision that {@code SkipRevisions} may skip to. A restore or failover adds more
      * than this limit to the revision. So even restoring a backup from before a skip reuses no
      * revision. Changing the limit would make replicas diverge.
@@ -268,6 +274,7 @@ public final class Limits {
             case Command.SetRights _ -> Optional.of("clients cannot copy rights");
             case Command.ChangeRing _ -> Optional.of("clients cannot change rings");
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
+            case Command.RecordRevision _ -> Optional.of("clients cannot record revisions");
             case Command.SetSites _ -> Optional.of("clients cannot set sites");
             case Command.ChangePlacement _ -> Optional.of("clients cannot change the placement");
             case Command.KeepState _ -> Optional.of("clients cannot choose a state");

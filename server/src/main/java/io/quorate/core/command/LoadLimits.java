@@ -12,11 +12,12 @@ final class LoadLimits {
 
     private LoadLimits() {}
 
-    /** Checks the load that a new group begins with, if it has one. */
+    /** Checks the revision and the load that a new group begins with. */
     static Optional<String> whyInvalid(Route route) {
-        return route instanceof Route.InGroup group
-                ? group.load().flatMap(load -> whyInvalid(load.source(), load.base()))
-                : Optional.empty();
+        if (!(route instanceof Route.InGroup group)) return Optional.empty();
+        if (group.firstRevision() < 0 || group.firstRevision() > Limits.REVISION_FLOOR_MAX)
+            return Optional.of("a floor of revisions is at most 2^52");
+        return group.load().flatMap(load -> whyInvalid(load.source(), load.base()));
     }
 
     private static Optional<String> whyInvalid(String source, long base) {

@@ -25,13 +25,17 @@ public sealed interface Route {
      * @param load the load that the group begins with, if any. It stays after the load is finished,
      *     because a replica that is added later starts from the same initial state
      * @param partition present if the group holds only a part of its keyspace
+     * @param firstRevision the revision at which the group begins. In a command that creates the
+     *     group, any number but 0 is a floor, and asks group 1 to go above its high-water marks
+     *     too. Since {@link ClusterVersion#WITH_REVISION_MARKS}
      */
     record InGroup(
             EngineKind engine,
             Members founders,
             Optional<ReplicaSet> placed,
             Optional<InitialLoad> load,
-            Optional<Partition> partition)
+            Optional<Partition> partition,
+            long firstRevision)
             implements Route {
 
         private static final int KIND = 1;
@@ -43,9 +47,12 @@ public sealed interface Route {
         /** Another such bit. It says that a partition follows. */
         private static final int HAS_PARTITION = 8;
 
+        /** Another such bit. It says that a first revision follows. */
+        private static final int HAS_FIRST_REVISION = 64;
+
         /** A group on all members. */
         public InGroup(EngineKind engine, Members founders) {
-            this(engine, founders, Optional.empty(), Optional.empty(), Optional.empty());
+            this(engine, founders, Optional.empty(), Optional.empty(), Optional.empty(), 0);
         }
 
         /** A new group on some nodes. Its members need no addresses, because group 1 has them. */
@@ -60,24 +67,31 @@ public sealed interface Route {
                     founders,
                     Optional.of(ReplicaSet.of(copies, founders)),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    0);
         }
 
         /** This route for a group that begins in the given epoch of its cluster. */
         public InGroup inEpoch(long epoch) {
-            return new InGroup(engine, founders.inEpoch(epoch), placed, load, partition);
+            return new InGroup(
+                    engine, founders.inEpoch(epoch), placed, load, partition, firstRevision);
         }
 
         public InGroup withLoad(Optional<InitialLoad> first) {
-            return new InGroup(engine, founders, placed, first, partition);
+            return new InGroup(engine, founders, placed, first, partition, firstRevision);
         }
 
         public InGroup withPartition(Optional<Partition> part) {
-            return new InGroup(engine, founders, placed, load, part);
+            return new InGroup(engine, founders, placed, load, part, firstRevision);
+        }
+
+        public InGroup withFirstRevision(long revision) {
+            return new InGroup(engine, founders, placed, load, partition, revision);
         }
 
         public InGroup on(ReplicaSet replicas) {
-            return new InGroup(engine, founders, Optional.of(replicas), load, partition);
+            return new InGroup(
+                    engine, founders, Optional.of(replicas), load, partition, firstRevision);
         }
 
         /**
@@ -108,14 +122,17 @@ public sealed interface Route {
                             Members founders,
                             var placed,
                             var load,
-                            var partition) -> {
+                            var partition,
+                            long firstRevision) -> {
                 int kind = placed.isPresent() ? InGroup.KIND_IF_PLACED : InGroup.KIND;
                 if (partition.isPresent()) kind |= InGroup.HAS_PARTITION;
+                if (firstRevision != 0) kind |= InGroup.HAS_FIRST_REVISION;
                 to.unsignedByte(load.isPresent() ? kind | InGroup.HAS_LOAD : kind);
                 to.text(engine.word()).sized(founders.encode());
                 placed.ifPresent(replicas -> replicas.write(to));
                 load.ifPresent(its -> to.text(its.source()).varint(its.base()));
                 partition.ifPresent(its -> its.write(to));
+                if (firstRevision != 0) to.varint(firstRevision);
             }
             case OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(OnRing.KIND), ring);
         }
@@ -126,7 +143,7 @@ public sealed interface Route {
         if (kind == OnRing.KIND) return new OnRing(RingCodec.ring(from));
         boolean hasLoad = (kind & InGroup.HAS_LOAD) != 0;
         boolean hasPartition = (kind & InGroup.HAS_PARTITION) != 0;
-        int group = kind & ~(InGroup.HAS_LOAD | InGroup.HAS_PARTITION);
+        int group = kind & ~(InGroup.HAS_LOAD | InGroup.HAS_PARTITION | InGroup.HAS_FIRST_REVISION);
         boolean isPlaced = group == InGroup.KIND_IF_PLACED;
         if (group != InGroup.KIND && !isPlaced)
             throw from.malformed("has the unknown route " + kind);
@@ -141,7 +158,8 @@ public sealed interface Route {
                 hasLoad
                         ? Optional.of(new InitialLoad(from.text(), from.varint()))
                         : Optional.empty(),
-                hasPartition ? Optional.of(Partition.read(from)) : Optional.empty());
+                hasPartition ? Optional.of(Partition.read(from)) : Optional.empty(),
+                (kind & InGroup.HAS_FIRST_REVISION) != 0 ? from.varint() : 0);
     }
 
     static InGroup readPlaced(RowReader from) {

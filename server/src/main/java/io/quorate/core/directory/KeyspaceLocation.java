@@ -40,7 +40,13 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
      */
     KeyspaceLocation restored(long clusterId, List<NodeId> nodes) {
         return switch (route) {
-            case Route.InGroup(EngineKind engine, _, var placed, var load, var partition) ->
+            case Route.InGroup(
+                            EngineKind engine,
+                            _,
+                            var placed,
+                            var load,
+                            var partition,
+                            long first) ->
                     new KeyspaceLocation(
                             group,
                             keyspace,
@@ -50,7 +56,8 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                                                             engine, old.copies(), nodes, List.of()))
                                     .orElse(new Route.InGroup(engine, Members.NONE))
                                     .withLoad(load)
-                                    .withPartition(partition));
+                                    .withPartition(partition)
+                                    .withFirstRevision(first));
             case Route.OnRing(Ring old) -> on(old.restored(clusterId));
         };
     }
@@ -75,6 +82,11 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     /** The load that the keyspace's group begins with, if any. */
     public Optional<Route.InitialLoad> initialLoad() {
         return route instanceof Route.InGroup group ? group.load() : Optional.empty();
+    }
+
+    /** The revision at which the keyspace's group begins; 0 for a ring. */
+    public long firstRevision() {
+        return route instanceof Route.InGroup group ? group.firstRevision() : 0;
     }
 
     /** Which part of the keyspace lives here; empty if all of it does. */

@@ -55,6 +55,7 @@ import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.state.table.LogTimeTable;
 import io.quorate.core.state.table.MembersTable;
 import io.quorate.core.state.table.RevisionJumps;
+import io.quorate.core.state.table.RevisionMarkTable;
 import io.quorate.core.state.table.RevisionTimeMarks;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.ColumnFamily;
@@ -97,6 +98,7 @@ public final class KeyValueMachine {
     private LeaseTable leases;
     private KeyspaceTable keyspaces;
     private DirectoryTable directory;
+    private RevisionMarkTable marks;
     private AccountTable accounts;
     private Authorizer authorizer;
     private CommandExecutor executor;
@@ -160,7 +162,8 @@ public final class KeyValueMachine {
         this.clients = new ClientTable(store, digest, pending.cost());
         this.leases = new LeaseTable(store, digest, pending.cost(), cache);
         this.keyspaces = new KeyspaceTable(store, digest);
-        this.directory = new DirectoryTable(store, digest, keyspaces);
+        this.marks = new RevisionMarkTable(store, digest);
+        this.directory = new DirectoryTable(store, digest, keyspaces, marks);
         this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
         this.txns = new TxnTable(store, digest, pending.cost());
         this.authorizer =
@@ -181,6 +184,7 @@ public final class KeyValueMachine {
                         history,
                         keyspaces,
                         directory,
+                        marks,
                         accounts,
                         txns.rows(),
                         comparison,
@@ -229,11 +233,33 @@ public final class KeyValueMachine {
      * RestoreEpoch}. Returns false, and begins no epoch, if the store cannot accept the write now.
      *
      * @param founders the new cluster's first members, over which placed groups are spread
+     * @param floor the new revision will be above this one
      */
-    public boolean beginEpoch(long clusterId, Members founders) {
-        boolean isBegun = new RestoreEpoch(store, clusterId, founders).begin();
+    public boolean beginEpoch(long clusterId, Members founders, long floor) {
+        boolean isBegun = new RestoreEpoch(store, clusterId, founders, floor).begin();
         switchStore(store);
         return isBegun;
+    }
+
+    /** Begins the epoch of a restore without a floor. */
+    public boolean beginEpoch(long clusterId, Members founders) {
+        return beginEpoch(clusterId, founders, 0);
+    }
+
+    /**
+     * The cluster's high-water mark of revisions; 0 if it keeps none yet. Only group 1 knows it.
+     */
+    public long revisionMark() {
+        return keepsMarks() ? Math.max(marks.highest(), revision()) : 0;
+    }
+
+    /** Whether group 1 must be told of a revision of a keyspace's group. Only group 1 knows it. */
+    public boolean needsRecord(String keyspace, long revision) {
+        return keepsMarks() && marks.lags(keyspace, revision);
+    }
+
+    private boolean keepsMarks() {
+        return isOfFirstGroup() && version.now() >= ClusterVersion.WITH_REVISION_MARKS;
     }
 
     /** The hash of the live state, equal on all replicas that have applied the same entries. */
@@ -470,7 +496,15 @@ public final class KeyValueMachine {
                 Optional<Members> before = members.committed();
                 Outcome outcome = members.change(entry.payload());
                 if (beginsEpoch(entry))
-                    new PromotionEpoch(store, digest, pending, keyspaces, directory, accounts, txns)
+                    new PromotionEpoch(
+                                    store,
+                                    digest,
+                                    pending,
+                                    keyspaces,
+                                    directory,
+                                    Optional.of(marks).filter(_ -> keepsMarks()),
+                                    accounts,
+                                    txns)
                             .begin(entry, before, epoch, time.now(), batch);
                 else if (members.now().ids().size() == 1) allowForLostEntries();
                 yield outcome;
@@ -548,7 +582,8 @@ public final class KeyValueMachine {
             case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
-            case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
+            case Command.CreateKeyspace create ->
+                    keyspaces.create(create, () -> advanceAboveMark(create.name()));
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, this::nextRevision);
             case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
             case Command.CreatePartitionedKeyspace create ->
@@ -561,9 +596,11 @@ public final class KeyValueMachine {
             case Command.ChangePlacement(PlacementChange change) ->
                     directory.update(it -> PlacementRules.apply(change, it, members.now()));
             case Command.DeleteKeyspace delete ->
-                    txns.blocks(delete)
-                            ? CommandExecutor.KEY_LOCKED
-                            : directory.delete(delete, this::nextRevision);
+                    txns.blocks(delete) ? CommandExecutor.KEY_LOCKED : delete(delete);
+            case Command.RecordRevision(String keyspace, long revision) -> {
+                marks.record(keyspace, revision);
+                yield NOTHING;
+            }
             case Command.ChangeAccounts(AccountChange change) ->
                     accounts.change(change, version.now(), pending::advance);
             case Command.SetRights(Accounts copy) -> accounts.copy(copy);
@@ -571,6 +608,18 @@ public final class KeyValueMachine {
             case Command.Clock clock -> advanceTime(clock.nanos(), ApplyRules.OF_VERSION_1);
             case Command.ExpireLeases due -> advanceTime(due.nanos(), ApplyRules.OF_VERSION_2);
         };
+    }
+
+    private Outcome delete(Command.DeleteKeyspace delete) {
+        if (keepsMarks()) directory.leaveMark(delete.keyspace(), pending.revision() + 1);
+        return directory.delete(delete, this::nextRevision);
+    }
+
+    /** Makes the revision at which group 1 creates a keyspace of its own. */
+    private long advanceAboveMark(String name) {
+        long mark = marks.of(name);
+        if (mark > pending.revision() && mark <= Limits.REVISION_FLOOR_MAX) jumpTo(mark);
+        return pending.advance();
     }
 
     /** Whether a loading keyspace refuses a command. The executor refuses writes and votes. */
@@ -602,18 +651,23 @@ public final class KeyValueMachine {
 
     /**
      * Skips ahead to the requested revision, rounded up to a power of two so that jumps are rare.
+     */
+    private Outcome skipTo(long revision) {
+        if (revision > pending.revision() && revision <= Limits.SKIPPED_REVISION_MAX)
+            jumpTo(Long.highestOneBit(2 * revision - 1));
+        return NOTHING;
+    }
+
+    /**
      * Also ends the current batch of applied entries, so that this jump is written to the store.
      * The next jump reads the list of earlier jumps from there.
      */
-    private Outcome skipTo(long revision) {
+    private void jumpTo(long first) {
         long last = pending.revision();
-        if (revision <= last || revision > Limits.SKIPPED_REVISION_MAX) return NOTHING;
-        long first = Long.highestOneBit(2 * revision - 1);
         pending.skip(first - last);
         batch.put(ColumnFamily.META, RevisionJumps.KEY, jumps.encodeWith(last, first));
         pending.cost().countRow(Limits.APPLY_WORK_BYTES_MAX);
         hasSkipped = true;
-        return NOTHING;
     }
 
     /**

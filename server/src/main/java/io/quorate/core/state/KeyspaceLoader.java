@@ -20,6 +20,7 @@ import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.state.table.LoadProgress;
 import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.state.table.RevisionJumps;
+import io.quorate.core.state.table.RevisionMarkTable;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
@@ -50,11 +51,12 @@ record KeyspaceLoader(
         Runnable onFinish) {
 
     /**
-     * A finished load skips this many revisions, times the number of its group's range of ids. The
-     * source may go on for a while, and two copies of one source should share no later revision.
-     * Changing it would make replicas diverge.
+     * A finished load skips this many revisions, because the source may go on for a while. Two
+     * copies of one source should share no later revision. So a group that did not begin above the
+     * high-water marks skips this many times the number of its range of ids. Changing it would make
+     * replicas diverge.
      */
-    static final long JUMP = 1_000_000_000L;
+    static final long JUMP = RevisionMarkTable.MARGIN;
 
     private static final Outcome DONE = new Outcome.Loaded(0);
 
@@ -101,7 +103,8 @@ record KeyspaceLoader(
         if (keyspace.usage().keys() > 0) return Optional.of(name + " is not empty: it has keys");
         if (!leases.isEmpty()) return Optional.of(name + " is not empty: it has leases");
         if (!txns.isIdle()) return Optional.of(name + " takes part in a transaction across groups");
-        if (load.base() >= pending.revision()) return Optional.empty();
+        boolean hasNoHistory = pending.revision() == InitialState.firstRevision(store);
+        if (hasNoHistory || load.base() >= pending.revision()) return Optional.empty();
         return Optional.of(
                 name
                         + " is at revision "
@@ -192,7 +195,8 @@ record KeyspaceLoader(
         OptionalLong missing = leases.firstMissing(store);
         if (missing.isPresent())
             return refused("a key has the lease " + missing.getAsLong() + ", which is not loaded");
-        long first = Math.max(pending.revision(), last) + JUMP * InitialState.idRange(store);
+        long jumps = InitialState.firstRevision(store) == 0 ? InitialState.idRange(store) : 1;
+        long first = Math.max(pending.revision(), last) + JUMP * jumps;
         pending.skip(first - pending.revision());
         batch.put(ColumnFamily.META, RevisionJumps.KEY, RevisionJumps.encodeOnly(last, first));
         keyspaces.history().after(history.compact(new Command.Compact(load.base() + 1), first));

@@ -73,6 +73,16 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
                 members.epoch(), missed + FAILOVER_JUMP_MIN + spread, FAILOVER_KEYSPACES_JUMP);
     }
 
+    /**
+     * This epoch of a restore, with a jump that also leads above a floor. At least half of the
+     * shortest jump is left above the floor, and different restores still end at different
+     * revisions.
+     */
+    NewEpoch above(long floor, long lastRevision) {
+        long more = Math.max(0, floor - RESTORE_JUMP_MIN / 2 - lastRevision);
+        return new NewEpoch(number, jump + more, keyspacesJump);
+    }
+
     /** Stores the new epoch and the range of skipped revisions, which can never be read. */
     void write(long lastRevision, Store store, IncrementalDigest digest, StoreBatch batch) {
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(number));

@@ -1,5 +1,6 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
@@ -10,6 +11,7 @@ import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LastPromotion;
+import io.quorate.core.state.table.RevisionMarkTable;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -20,6 +22,8 @@ import java.util.Optional;
  * Begins a {@link NewEpoch} after a standby site's promotion or a recovery from a lost majority.
  * Both write a membership entry, and the epoch begins when that entry is applied. The entry gets a
  * batch of its own, and then the state is reloaded from the store.
+ *
+ * @param marks empty unless the group keeps the high-water marks of revisions
  */
 record PromotionEpoch(
         Store store,
@@ -27,6 +31,7 @@ record PromotionEpoch(
         BatchChanges changes,
         KeyspaceTable keyspaces,
         DirectoryTable directory,
+        Optional<RevisionMarkTable> marks,
         AccountTable accounts,
         TxnTable txns) {
 
@@ -56,6 +61,8 @@ record PromotionEpoch(
         }
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
+        // The lost entries may have raised the cluster's mark.
+        marks.ifPresent(its -> its.raise(Keyspaces.DEFAULT_NAME, its.highest() + next.jump()));
         directory.update(it -> it.inNextEpoch(members, epoch));
         // Recreate the quorum keyspaces that lost all replicas, but only if a standby site was
         // promoted. After a recovery from a lost majority, that is left to the operator.

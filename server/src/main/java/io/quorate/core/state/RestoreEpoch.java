@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /**
  * Turns the state from a backup into the state of a new cluster, by beginning a {@link NewEpoch}.
- * The revision and the log index both jump ahead by the same amount, identically on every member.
+ * The revision and the log index both jump ahead, identically on every member.
  *
  * <p>The new state has no members and no digest reports. Clients' exactly-once registrations are
  * dropped, because the clients may have received responses for writes that the backup lacks. Open
@@ -39,8 +39,10 @@ final class RestoreEpoch {
     private final StoreBatch batch;
     private final long clusterId;
     private final Members founders;
+    private final long floor;
 
-    RestoreEpoch(Store store, long clusterId, Members founders) {
+    RestoreEpoch(Store store, long clusterId, Members founders, long floor) {
+        this.floor = floor;
         this.founders = founders;
         this.clusterId = clusterId;
         this.store = store;
@@ -87,7 +89,8 @@ final class RestoreEpoch {
         digest.delete(batch, RowLayout.MEMBERS_KEY);
         NewEpoch next = NewEpoch.ofRestore(RowLayout.epoch(store), clusterId);
         RowLayout.Applied saved = RowLayout.Applied.of(store);
-        next.write(saved.revision(), store, digest, batch);
+        NewEpoch ofRevisions = next.above(floor, saved.revision());
+        ofRevisions.write(saved.revision(), store, digest, batch);
         store.meta(DirectoryTable.KEY)
                 .map(row -> Directory.decode(row).restored(clusterId, founders).encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
@@ -97,7 +100,7 @@ final class RestoreEpoch {
         keyspaces.write(batch);
 
         var last = new LogId(saved.id().term(), saved.id().index() + next.jump());
-        new RowLayout.Applied(last, saved.revision() + next.jump()).write(batch);
+        new RowLayout.Applied(last, saved.revision() + ofRevisions.jump()).write(batch);
     }
 
     /**

@@ -195,6 +195,7 @@ public final class GroupReconciler {
         if (directory.locations().isEmpty()) return;
         rings.reconcile();
         Members cluster = first().state.members().orElse(Members.NONE);
+        if (first().isIdleLeader()) recordRevisions();
         if (first().isIdleLeader()) freeNames();
         for (KeyspaceLocation location : first().state.directory().locations()) {
             ManagedGroup managed = groups.get(location.group());
@@ -303,6 +304,26 @@ public final class GroupReconciler {
         if (state.clusterVersion() < ClusterVersion.WITH_GROUPS) return;
         Zones zones = zones();
         if (!zones.equals(state.directory().zones())) first().propose(new Command.SetZones(zones));
+    }
+
+    /**
+     * Keeps the high-water marks ahead of the groups. While a record is in flight this node is no
+     * idle leader, so it frees no name before that name's last revision is recorded.
+     */
+    private void recordRevisions() {
+        for (KeyspaceLocation location : first().state.directory().locations()) {
+            ManagedGroup managed = groups.get(location.group());
+            long reported =
+                    location.placed()
+                            .flatMap(set -> placement.reports().lastLeader(location.group(), set))
+                            .flatMap(leader -> leader.report().contents())
+                            .map(PlacementMessage.Contents::revision)
+                            .orElse(0L);
+            long revision = Math.max(reported, managed == null ? 0 : managed.state.revision());
+            String name = location.keyspace().name();
+            if (first().state.needsRecord(name, revision))
+                first().propose(new Command.RecordRevision(name, revision));
+        }
     }
 
     /**

@@ -70,7 +70,9 @@ final class PlacementReporter {
             if (managed == null || location.placed().isEmpty()) continue;
             held.add(managed);
             if (managed.engine.view().leads() && managed.replica.isStateTrusted())
-                led.put(managed.group, leadership(managed, location));
+                led.put(
+                        managed.group,
+                        leadership(managed, location, groups.get(GroupId.FIRST).state));
         }
         List<News> news = led.keySet().stream().map(group -> news(group, led.get(group))).toList();
         var members = new TreeSet<>(groups.get(GroupId.FIRST).engine.view().members().ids());
@@ -106,12 +108,19 @@ final class PlacementReporter {
         for (NodeId member : members) host.send(GroupId.FIRST, member, report);
     }
 
-    /** The move's progress comes from the applied membership, because only that is committed. */
-    private static Leadership leadership(ManagedGroup managed, KeyspaceLocation location) {
+    /**
+     * The move's progress comes from the applied membership, because only that is committed. A
+     * deleted keyspace is reported as empty until group 1 has recorded its last revision.
+     */
+    private static Leadership leadership(
+            ManagedGroup managed, KeyspaceLocation location, KeyValueMachine first) {
         KeyValueMachine state = managed.state;
         ReplicaSet set = location.placed().orElseThrow();
         Members applied = state.members().orElse(Members.NONE);
-        Optional<Keyspace> keyspace = state.keyspaces().named(location.keyspace().name());
+        String name = location.keyspace().name();
+        Optional<Keyspace> keyspace = state.keyspaces().named(name);
+        if (keyspace.isEmpty() && first.needsRecord(name, state.revision()))
+            keyspace = Optional.of(location.keyspace());
         return new Leadership(
                 managed.engine.view().round(),
                 keyspace.map(its -> new Contents(its.limits(), its.usage(), state.revision())),

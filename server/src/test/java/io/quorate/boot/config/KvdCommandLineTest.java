@@ -114,6 +114,7 @@ class KvdCommandLineTest {
                 Optional.empty(),
                 run("--id n1 --initial-cluster " + THREE).cluster().restoreFrom());
         assertRefused("--id n4 --join 10.0.0.1:7101 --restore-from /backup.qs", "one of the two");
+        assertRefused("--id n1 --revision-floor 5", "without --restore-from");
     }
 
     private static void assertRefused(String line, String why) {

@@ -132,6 +132,7 @@ public final class BackupFiles {
                             founders,
                             backup,
                             clusterId,
+                            0,
                             (group, kind) ->
                                     StateDirectories.open(
                                             states.apply(group), states.apply(group), kind));

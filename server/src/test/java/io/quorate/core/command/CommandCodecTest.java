@@ -116,6 +116,7 @@ class CommandCodecTest {
                     new Command.RevokeLease(Long.MAX_VALUE - 1),
                     new Command.Compact(1),
                     new Command.SkipRevisions(302),
+                    new Command.RecordRevision("shop", 302),
                     load(new LoadStep.Begin()),
                     load(
                             new LoadStep.BaseKeys(
@@ -310,7 +311,7 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && b <= (at == 1 ? 52 : 31))
+                    } else if (at > 0 && (at == 1 ? b <= 52 || b == 62 : b <= 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }

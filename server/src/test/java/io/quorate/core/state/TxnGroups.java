@@ -126,6 +126,10 @@ public final class TxnGroups {
                 new Route.InGroup(
                         EngineKind.RAFT,
                         Members.withoutAddresses(List.of(new NodeId("n1")), List.of()));
+        return create(name, route);
+    }
+
+    Group create(String name, Route route) {
         a.apply(new Command.CreateRoutedKeyspace(UsersFixture.create(name), route));
         KeyspaceLocation location = a.state.directory().named(name).orElseThrow();
         var store = new MemoryStore();

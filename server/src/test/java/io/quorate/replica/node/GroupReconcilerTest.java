@@ -200,6 +200,17 @@ final class GroupReconcilerTest {
     }
 
     @Test
+    void aDeletedKeyspaceLeavesItsLastRevisionInGroupOne() {
+        first.apply(CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.NEWEST)));
+        Group group = create("a");
+        group.apply(CommandCodec.encode(new Command.SkipRevisions(1L << 32)));
+        delete(group, "a");
+        run(1);
+        assertEquals(List.of(), reconciler.directory().locations());
+        assertTrue(first.state.revisionMark() > group.state.revision());
+    }
+
+    @Test
     void oneRunFreesTheNamesOfAllDeletedKeyspaces() {
         for (int i = 0; i < 30; i++) delete(create("k" + i), "k" + i);
         run(1);

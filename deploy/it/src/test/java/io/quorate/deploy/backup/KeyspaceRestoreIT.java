@@ -97,6 +97,29 @@ class KeyspaceRestoreIT {
     }
 
     @Test
+    void noRestoreFallsBelowAFloorOrAnEarlierRestore() {
+        long floor = 50_000_000_000_000L;
+        cluster.kvctl(
+                0,
+                "keyspace",
+                "restore",
+                SHOP,
+                "--as",
+                "high",
+                "--copies",
+                "1",
+                "--revision-floor",
+                "" + floor);
+        long seen = client.keyspace("high").put(utf8("a"), utf8("3")).header().revision();
+        assertTrue(seen > floor);
+        client.keyspaces().delete("high");
+
+        cluster.kvctl(0, "keyspace", "restore", SHOP, "--as", "higher");
+
+        assertTrue(client.keyspaces().state("higher").header().revision() > seen);
+    }
+
+    @Test
     void optionsShapeTheNewKeyspace() {
         cluster.kvctl(
                 0,

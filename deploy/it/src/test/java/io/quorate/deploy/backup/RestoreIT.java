@@ -30,8 +30,8 @@ class RestoreIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
-    /** Nobody writes so much between a backup and a restore. */
-    private static final long ABOVE_ALL_GIVEN = 10_000_000_000L;
+    /** No restore jumps so far by itself. */
+    private static final long FLOOR = 100_000_000_000_000L;
 
     @Test
     @Timeout(600)
@@ -53,7 +53,14 @@ class RestoreIT {
         try (var cluster = LocalCluster.of("restore-to", 3)) {
             KvdNode forgetful = cluster.node("n3");
             // The third member is not there, so these two wait for it in vain.
-            String[] restoring = {"--restore-from", backup.toString(), "--new-cluster-wait", "1s"};
+            String[] restoring = {
+                "--restore-from",
+                backup.toString(),
+                "--revision-floor",
+                "" + FLOOR,
+                "--new-cluster-wait",
+                "1s"
+            };
             for (String id : List.of("n1", "n2")) {
                 cluster.start(cluster.node(id), restoring);
             }
@@ -66,14 +73,14 @@ class RestoreIT {
             forgetful.await(DEADLINE, "is told so", () -> forgetful.log().contains(stranger));
             assertEquals(0, forgetful.terminate());
             forgetful.wipe();
-            cluster.start(forgetful, "--restore-from", backup.toString());
+            cluster.start(forgetful, restoring);
             forgetful.awaitReady();
 
             long restored;
             try (var client = LongTimeoutClient.of(cluster.endpoints())) {
                 restored = client.get(key(0)).header().revision();
             }
-            assertTrue(restored > revision + ABOVE_ALL_GIVEN, () -> "revision " + restored);
+            assertTrue(restored > revision + FLOOR, () -> "revision " + restored);
             for (KvdNode node : cluster.nodes()) {
                 try (var client = LongTimeoutClient.of(node.clientAddress())) {
                     assertEquals(saved, contents(client), node.id());

@@ -51,9 +51,11 @@ import java.util.TreeMap;
  *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@code
  *       KeyspaceTable})
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
+ *   <li>{@code 'g' 'f'}: the revision at which a group began, if not 0 ({@code InitialState})
  *   <li>{@code 'g' 'h'}: the size of a history that has a limit ({@code HistoryUsageTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
  *   <li>{@code 'g' 'l'}: the last load of the group's keyspace ({@code LoadTable})
+ *   <li>{@code 'g' 'm'}: the high-water marks of revisions ({@code RevisionMarkTable})
  *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})
  *   <li>{@code 'u'}: the users and roles, or a group's copy of them ({@code AccountTable})
  *   <li>{@code 'x'} and more: transactions across groups ({@code TxnTable})

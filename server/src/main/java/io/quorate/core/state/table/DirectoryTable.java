@@ -2,12 +2,17 @@ package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.Store;
 
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -23,10 +28,18 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
     public static final Bytes KEY = Bytes.utf8("g");
 
     private final KeyspaceTable keyspaces;
+    private final RevisionMarkTable marks;
+    private final long epoch;
 
-    public DirectoryTable(Store store, IncrementalDigest digest, KeyspaceTable keyspaces) {
+    public DirectoryTable(
+            Store store,
+            IncrementalDigest digest,
+            KeyspaceTable keyspaces,
+            RevisionMarkTable marks) {
         super(store, digest, KEY, Directory::decode, Directory::encode, Directory.EMPTY);
         this.keyspaces = keyspaces;
+        this.marks = marks;
+        this.epoch = RowLayout.epoch(store);
     }
 
     public Outcome create(Command.CreateRoutedKeyspace command, LongSupplier nextRevision) {
@@ -35,7 +48,11 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
             return new Outcome.Refused(new Rejection.TooManyGroups(limit.getAsInt()));
         Outcome outcome = keyspaces.create(command.keyspace(), nextRevision);
         if (outcome instanceof Outcome.OfKeyspace created) {
-            set(now().with(created.keyspace(), command.route()));
+            Route route =
+                    command.route() instanceof Route.InGroup group
+                            ? group.withFirstRevision(reserve(created, group))
+                            : command.route();
+            set(now().with(created.keyspace(), route));
         }
         return outcome;
     }
@@ -47,9 +64,35 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
             return new Outcome.Refused(
                     new Rejection.TooManyGroups(Directory.CLUSTER_LOCATIONS_MAX));
         Outcome outcome = keyspaces.create(command.keyspace(), nextRevision);
-        if (outcome instanceof Outcome.OfKeyspace created)
-            set(now().withPartitions(created.keyspace(), command.depth(), command.groups()));
+        if (outcome instanceof Outcome.OfKeyspace created) {
+            long first = reserve(created, command.groups().getFirst());
+            List<Route.InGroup> groups =
+                    command.groups().stream().map(its -> its.withFirstRevision(first)).toList();
+            set(now().withPartitions(created.keyspace(), command.depth(), groups));
+        }
         return outcome;
+    }
+
+    /**
+     * Chooses the first revision of a new keyspace's groups, and raises the mark of its name. A
+     * loaded keyspace may take over the clients of any other, so it begins above the whole cluster.
+     * So does each keyspace after a restore or a failover, which may have lost one of the same
+     * name.
+     */
+    private long reserve(Outcome.OfKeyspace created, Route.InGroup asked) {
+        if (asked.firstRevision() == 0) return 0;
+        String name = created.keyspace().name();
+        long mark = marks.of(name);
+        if (asked.load().isPresent() || epoch > 0)
+            mark = Math.max(mark, Math.max(marks.highest(), created.revision()));
+        if (mark == 0) return 0;
+        long first = Math.max(mark + 1, asked.firstRevision());
+        marks.record(
+                name,
+                asked.load()
+                        .map(load -> Math.max(first, load.base()) + RevisionMarkTable.MARGIN)
+                        .orElse(first));
+        return first;
     }
 
     /** Alters a quorum keyspace, and its directory entry, where its replicas read its limits. */
@@ -64,6 +107,22 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
     public Outcome update(UnaryOperator<Directory> change) {
         set(change.apply(now()));
         return new Outcome.Nothing();
+    }
+
+    /** Leaves a mark for the name of a keyspace that group 1 deletes at this revision. */
+    public void leaveMark(int keyspace, long revision) {
+        keyspaces
+                .live(keyspace)
+                .map(Keyspace::name)
+                .ifPresent(
+                        name ->
+                                marks.raise(
+                                        name,
+                                        now().named(name)
+                                                        .flatMap(KeyspaceLocation::engine)
+                                                        .isPresent()
+                                                ? RevisionMarkTable.MARGIN
+                                                : revision));
     }
 
     /** Deletes a keyspace. If it has a dedicated group or ring, removes that from the directory. */

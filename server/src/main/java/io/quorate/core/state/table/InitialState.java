@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
@@ -19,6 +20,9 @@ public final class InitialState {
 
     /** The key of the row that holds this group's offset for lease ids and client ids. */
     private static final Bytes ID_BASE_KEY = Bytes.utf8("gi");
+
+    /** The key of the row that holds the revision at which the group began, unless that is 0. */
+    private static final Bytes FIRST_REVISION_KEY = Bytes.utf8("gf");
 
     /** How many lease and client ids each group has. Separate ranges keep the ids unique. */
     private static final long IDS_PER_GROUP = 1L << 38;
@@ -45,6 +49,11 @@ public final class InitialState {
         return idBase(store) / IDS_PER_GROUP;
     }
 
+    /** The revision at which the group began. */
+    public static long firstRevision(Store store) {
+        return RowLayout.number(store, FIRST_REVISION_KEY);
+    }
+
     /**
      * Writes a new group's initial rows, unless the store already has a state.
      *
@@ -60,6 +69,12 @@ public final class InitialState {
         long range = 1L + location.group().value() % RANGES;
         digest.put(batch, ID_BASE_KEY, RowLayout.eightBytes(range * IDS_PER_GROUP));
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.eightBytes(epoch));
+        long first = location.firstRevision();
+        if (first != 0) {
+            digest.put(batch, FIRST_REVISION_KEY, RowLayout.eightBytes(first));
+            batch.put(ColumnFamily.META, RevisionJumps.KEY, RevisionJumps.encodeOnly(0, first));
+            new RowLayout.Applied(LogId.NONE, first).write(batch);
+        }
         // Members create a group at different times, but must get identical states. So every new
         // group starts at a fixed cluster version, and an entry in its log raises that later.
         var version = new ClusterVersionTable(store, digest);

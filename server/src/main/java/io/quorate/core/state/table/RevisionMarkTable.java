@@ -1,0 +1,100 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.LoadStep;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Store;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The high-water marks of revisions, in group 1. The mark of a name is at least each revision that
+ * a keyspace of that name has had. It outlives the keyspace, so that a later one can begin above
+ * all that clients have seen. Changing a constant of this class would make replicas diverge.
+ */
+public final class RevisionMarkTable extends SingleRowTable<SortedMap<String, Long>> {
+
+    /**
+     * How far a mark is set ahead of its group. Half of it covers the writes that a group takes
+     * before group 1 hears of them. A live group has at least this mark, also without an entry.
+     */
+    public static final long MARGIN = 1_000_000_000L;
+
+    /** Beyond this many names, the lowest mark becomes that of {@link #ALL_NAMES}. */
+    public static final int NAMES_MAX = 1_024;
+
+    private static final String ALL_NAMES = "";
+
+    /** Higher revisions are not recorded, so that a keyspace above its mark can still be loaded. */
+    private static final long RECORDED_MAX = LoadStep.NUMBER_MAX / 2;
+
+    private static final Bytes KEY = Bytes.utf8("gm");
+
+    public RevisionMarkTable(Store store, IncrementalDigest digest) {
+        super(
+                store,
+                digest,
+                KEY,
+                RevisionMarkTable::decode,
+                RevisionMarkTable::encode,
+                new TreeMap<>());
+    }
+
+    /** The mark of a name; 0 if it has none. */
+    public long of(String name) {
+        return Math.max(now().getOrDefault(name, 0L), now().getOrDefault(ALL_NAMES, 0L));
+    }
+
+    /**
+     * The cluster's mark. It leaves out marks above {@link Limits#REVISION_FLOOR_MAX}: a tenant can
+     * load any revision, and must not use up those of the others.
+     */
+    public long highest() {
+        return now().values().stream()
+                .filter(mark -> mark <= Limits.REVISION_FLOOR_MAX)
+                .reduce(0L, Math::max);
+    }
+
+    /** Whether the mark of a live group is too near to the group's revision, or below it. */
+    public boolean lags(String name, long revision) {
+        return revision <= RECORDED_MAX && revision + MARGIN / 2 > Math.max(MARGIN, of(name));
+    }
+
+    /** Sets a name's mark ahead of a revision that its group has reached. */
+    public void record(String name, long revision) {
+        raise(name, Math.min(revision, RECORDED_MAX) + MARGIN);
+    }
+
+    /** Raises a name's mark. A lower one changes nothing. */
+    public void raise(String name, long mark) {
+        if (mark <= of(name)) return;
+        var next = new TreeMap<>(now());
+        next.put(name, mark);
+        if (next.size() > NAMES_MAX) {
+            Map<String, Long> named = next.tailMap(ALL_NAMES, false);
+            String lowest = Collections.min(named.keySet(), Comparator.comparing(named::get));
+            next.merge(ALL_NAMES, next.remove(lowest), Math::max);
+        }
+        set(next);
+    }
+
+    private static Bytes encode(SortedMap<String, Long> marks) {
+        var to = new RowWriter(32 * marks.size());
+        marks.forEach((name, mark) -> to.text(name).varint(mark));
+        return to.done();
+    }
+
+    private static SortedMap<String, Long> decode(Bytes row) {
+        var from = new RowReader(row, "the marks of revisions");
+        SortedMap<String, Long> marks = new TreeMap<>();
+        while (!from.isAtEnd()) marks.put(from.text(), from.varint());
+        return marks;
+    }
+}
