@@ -80,6 +80,17 @@ public record TargetMembership(
                 : Optional.empty();
     }
 
+    /**
+     * Whether this target differs from that of {@code members} only in addresses. Such a change
+     * alters no quorum, so it needs no member that is down: the member may be down for its address.
+     */
+    public boolean onlyReaddresses(Members members) {
+        TargetMembership before = members.target();
+        return voters.keySet().equals(before.voters.keySet())
+                && learners.keySet().equals(before.learners.keySet())
+                && writeQuorum == before.writeQuorum;
+    }
+
     /** Checks the write quorum's size. 1 is invalid: an election would then need every voter. */
     private boolean hasValidWriteQuorum() {
         return writeQuorum == Members.MAJORITY

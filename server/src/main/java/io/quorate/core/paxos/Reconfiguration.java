@@ -71,7 +71,7 @@ final class Reconfiguration {
 
     private Optional<Refusal> whyNot(TargetMembership target) {
         Optional<Refusal> invalid = target.whyNotFrom(learner.members());
-        if (invalid.isPresent()) return invalid;
+        if (invalid.isPresent() || target.onlyReaddresses(learner.members())) return invalid;
         Members begun = learner.members().towards(target);
         // Refuse a change whose first step would leave too few live voters to elect a leader,
         // unless there are too few already.

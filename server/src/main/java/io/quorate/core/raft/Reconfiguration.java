@@ -109,7 +109,7 @@ final class Reconfiguration {
         if (target.writeQuorum() != state.members().writeQuorum())
             return Optional.of(new InvalidChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()));
         Optional<Refusal> invalid = target.whyNotFrom(state.members());
-        if (invalid.isPresent()) return invalid;
+        if (invalid.isPresent() || target.onlyReaddresses(state.members())) return invalid;
         return keepsQuorum(target) ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 

@@ -121,4 +121,17 @@ class QuorumChangeTest {
                 };
         return values.stream().anyMatch(value -> value.kind() == Entry.Kind.COMMAND);
     }
+
+    @Test
+    void aSecondVoterThatNeverAnswersGetsAnotherAddress() {
+        var house = new PaxosCluster(1, 2);
+        house.cutOff(2);
+        PaxosFixture leader = house.at(1);
+        leader.reconfigures(new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(2), "wrong:1"))));
+        house.pass(1_000);
+        leader.reconfigures(new MembershipChange.Readdress(new TreeMap<>(Map.of(n(2), "right:1"))));
+        house.pass(100);
+        assertEquals("right:1", leader.status().members().find(n(2)).orElseThrow().address());
+        assertTrue(house.writes(leader));
+    }
 }

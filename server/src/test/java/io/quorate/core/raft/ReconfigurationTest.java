@@ -106,6 +106,22 @@ class ReconfigurationTest {
                 n1.reconfigures(1, 2, 3, 4).get(0));
     }
 
+    @Test
+    void aNewVoterThatNeverAnswersGetsAnotherAddressThoughTheNextQuorumNeedsIt() {
+        var n1 = leader();
+        n1.reconfigures(1, 4);
+        n1.persisted();
+        n1.receives(2, matched(2, 2));
+        n1.ticks(200);
+        n1.receives(2, matched(2, 2));
+        n1.ticks(200);
+        n1.moves(4, "right:7201");
+        Members members = n1.status().members();
+        assertEquals("right:7201", members.find(RaftFixture.n(4)).orElseThrow().address());
+        assertEquals(THREE.voters(), members.voters());
+        assertFalse(members.isJoint());
+    }
+
     /** Pitfall 96: what it matched before its round began proves nothing; a dead one never has. */
     @Test
     void aLearnerIsPromotedOnlyWhenItHoldsWhatTheLogHeldWhenItsRoundBegan() {
