@@ -33,7 +33,7 @@ public final class Main {
             }
             case KvdCommandLine.Action.UsageError refused -> {
                 System.err.print(refused.text());
-                System.exit(ExitCode.USAGE.code());
+                System.exit(refused.exitCode().code());
             }
             case KvdCommandLine.Action.MakeSoleSurvivor(var config) -> makeSoleSurvivor(config);
             case KvdCommandLine.Action.ExtractKeyspace wanted -> extract(wanted);

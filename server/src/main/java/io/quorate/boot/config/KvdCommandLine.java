@@ -2,6 +2,7 @@ package io.quorate.boot.config;
 
 import static io.quorate.boot.config.InvalidSettingException.quoted;
 
+import io.quorate.boot.exit.ExitCode;
 import io.quorate.wire.BuildCommit;
 
 import picocli.CommandLine;
@@ -53,8 +54,16 @@ public final class KvdCommandLine {
             }
         }
 
-        /** Print this on standard error, and exit with {@code ExitCode.USAGE}. */
-        record UsageError(List<String> problems) implements Action {
+        /**
+         * Print this on standard error, and exit. The code is {@code CANNOT_START} if the settings
+         * are valid, but need a name or a file that this machine lacks. A service manager then
+         * starts the node again.
+         */
+        record UsageError(List<String> problems, ExitCode exitCode) implements Action {
+
+            UsageError(List<String> problems) {
+                this(problems, ExitCode.USAGE);
+            }
 
             /** One line for each problem, then a hint at {@code --help}. */
             public String text() {
@@ -93,7 +102,9 @@ public final class KvdCommandLine {
         var reader = new SettingsReader(given);
         Optional<KvdConfig> valid = reader.config();
         problems.addAll(reader.problems());
-        if (!problems.isEmpty()) return new Action.UsageError(problems);
+        ExitCode code = problems.isEmpty() ? ExitCode.CANNOT_START : ExitCode.USAGE;
+        problems.addAll(reader.unavailable());
+        if (!problems.isEmpty()) return new Action.UsageError(problems, code);
         KvdConfig config = valid.orElseThrow();
         if (flags.hasMatchedOption(PRINT_CONFIG))
             return new Action.Print(EffectiveConfig.format(config, given));

@@ -8,8 +8,6 @@ import io.quorate.core.command.AccountLimits;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -43,11 +41,5 @@ final class OidcParsers {
             rules.add(new RoleRule(parts.group(1), parts.group(2), parts.group(3)));
         }
         return List.copyOf(rules);
-    }
-
-    static Path readableFile(String text) throws InvalidSettingException {
-        Path file = SettingParsers.file(text);
-        if (Files.isRegularFile(file) && Files.isReadable(file)) return file;
-        throw invalid(text, "is no file that kvd can read");
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.boot.config;
 
 import static io.quorate.boot.config.InvalidSettingException.invalid;
+import static io.quorate.boot.config.InvalidSettingException.quoted;
 
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsSettings;
@@ -13,6 +14,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Limits;
 import io.quorate.wire.Address;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ final class SettingsReader {
 
     private final Map<Setting, RawSetting> given;
     private final List<String> problems = new ArrayList<>();
+    private final List<String> unavailable = new ArrayList<>();
 
     SettingsReader(Map<Setting, RawSetting> given) {
         this.given = given;
@@ -45,6 +48,14 @@ final class SettingsReader {
     /** What {@link #config} has found wrong, one line each. */
     List<String> problems() {
         return problems;
+    }
+
+    /**
+     * The names and files that valid settings need, and that this machine lacks at the moment, one
+     * line each. They may be there a moment later, above all while the machine boots.
+     */
+    List<String> unavailable() {
+        return unavailable;
     }
 
     /** Reads the settings, with defaults for the missing ones; empty if there are problems. */
@@ -170,8 +181,12 @@ final class SettingsReader {
     }
 
     private void addProblem(Setting setting, String what) {
+        problems.add(describe(setting, what));
+    }
+
+    private String describe(Setting setting, String what) {
         RawSetting text = given.get(setting);
-        problems.add((text == null ? setting.flag() : text.origin()) + ": " + what);
+        return (text == null ? setting.flag() : text.origin()) + ": " + what;
     }
 
     private TlsSettings readTls() {
@@ -219,8 +234,8 @@ final class SettingsReader {
         var audience = read(Setting.OIDC_AUDIENCE, text -> text);
         var roles = read(Setting.OIDC_ROLES, OidcParsers::roles);
         String userClaim = value(Setting.OIDC_USER_CLAIM, text -> text);
-        var ca = read(Setting.OIDC_CA, OidcParsers::readableFile);
-        var token = read(Setting.OIDC_TOKEN_FILE, OidcParsers::readableFile);
+        var ca = readExistingFile(Setting.OIDC_CA);
+        var token = readExistingFile(Setting.OIDC_TOKEN_FILE);
         if (issuer.isEmpty() || audience.isEmpty() || roles.isEmpty()) return Optional.empty();
         return Optional.of(
                 new OidcSettings(issuer.get(), audience.get(), userClaim, roles.get(), ca, token));
@@ -395,6 +410,16 @@ final class SettingsReader {
 
     private void checkResolves(Setting setting, Address address) {
         if (!address.toSocketAddress().isUnresolved()) return;
-        addProblem(setting, "the host '" + address.host() + "' is not known to this machine");
+        unavailable.add(
+                describe(
+                        setting, "the host '" + address.host() + "' is not known to this machine"));
+    }
+
+    private Optional<Path> readExistingFile(Setting setting) {
+        Optional<Path> file = read(setting, SettingParsers::file);
+        file.filter(it -> !Files.isRegularFile(it) || !Files.isReadable(it))
+                .map(it -> quoted(it.toString()) + " is no file that kvd can read")
+                .ifPresent(what -> unavailable.add(describe(setting, what)));
+        return file;
     }
 }

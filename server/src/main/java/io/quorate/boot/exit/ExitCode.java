@@ -2,7 +2,7 @@ package io.quorate.boot.exit;
 
 public enum ExitCode {
     DONE(0, "stopped on request, or only printed something"),
-    CANNOT_START(1, "cannot start: the data directory or an address is not available"),
+    CANNOT_START(1, "cannot start: the data directory, a file or an address is not available"),
     USAGE(2, "the settings are wrong; kvd changed nothing"),
     HALTED(3, "stopped on a broken invariant or a failed disk; the log says which"),
     /**
