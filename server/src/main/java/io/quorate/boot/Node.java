@@ -304,6 +304,7 @@ public final class Node implements AutoCloseable {
     private void afterPass(long now) {
         threads.journalBatcher().flush();
         network.reconciler().reconcile(now);
+        network.removal().run(now);
         network.standby().run(now, network.servers());
         network.health().check(now);
         int clusterVersion = storage.first().state().clusterVersion();

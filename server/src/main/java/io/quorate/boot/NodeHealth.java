@@ -11,6 +11,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.node.RemovalGuard;
 import io.quorate.replica.node.StartupGate;
 import io.quorate.replica.node.StartupGate.Progress;
 import io.quorate.replica.placement.PlacementStatus;
@@ -42,6 +43,7 @@ final class NodeHealth {
     private final ReplicaRegistry replicas;
     private final GroupReconciler reconciler;
     private final GroupScheduler scheduler;
+    private final RemovalGuard removal;
     private final RecentEvents events;
     private final StartupGate gate = new StartupGate();
     private long nowNanos;
@@ -53,11 +55,13 @@ final class NodeHealth {
             ReplicaRegistry replicas,
             GroupReconciler reconciler,
             GroupScheduler scheduler,
+            RemovalGuard removal,
             RecentEvents events) {
         this.self = self;
         this.replicas = replicas;
         this.reconciler = reconciler;
         this.scheduler = scheduler;
+        this.removal = removal;
         this.events = events;
     }
 
@@ -113,11 +117,15 @@ final class NodeHealth {
     /** Why this node is not ready: a stalled disk, fencing, or catch-up. Empty if it is ready. */
     Optional<String> whyNotReady() {
         if (scheduler.isDiskStalled()) return Optional.of(DISK_HANGS);
-        Optional<Failure.Fenced> fence = scheduler.fence();
+        Optional<Failure.Fenced> fence = fence();
         if (fence.isPresent()) return Optional.of("this node " + fence.get().why());
         if (gate.awaited().isEmpty()) return Optional.empty();
         List<String> names = gate.awaited().stream().map(this::name).toList();
         return Optional.of("this node is catching up in " + String.join(", ", names));
+    }
+
+    private Optional<Failure.Fenced> fence() {
+        return scheduler.fence().or(removal::fence);
     }
 
     /** Whether this node can serve any keyspace stored outside group 1, the metadata group. */
@@ -139,7 +147,7 @@ final class NodeHealth {
         List<String> problems = new ArrayList<>();
         if (!scheduler.hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
         if (scheduler.isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
-        scheduler.fence().map(Failure.Fenced::why).ifPresent(problems::add);
+        fence().map(Failure.Fenced::why).ifPresent(problems::add);
         for (GroupId group : replicas.withoutDescriptors)
             problems.add("may open too few files for " + name(group));
         replicas.ofKind(HostedGroup.class).forEach(group -> addProblems(group, problems));

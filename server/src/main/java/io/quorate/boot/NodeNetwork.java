@@ -27,6 +27,7 @@ import io.quorate.peer.codec.PeerCodecs;
 import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.node.RemovalGuard;
 
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
@@ -44,6 +45,7 @@ record NodeNetwork(
         ServingGate gate,
         GrpcPeers peers,
         GroupReconciler reconciler,
+        RemovalGuard removal,
         StandbyWiring standby,
         NodeHealth health,
         AccessControl access,
@@ -84,8 +86,10 @@ record NodeNetwork(
                         replicas::setRoster,
                         peers.directory()::zones,
                         new PlacementWiring(config, threads, peers));
+        RemovalGuard removal = gate.removalGuard(reconciler);
+        peers.reportTo(removal);
         var standby = new StandbyWiring(config, storage, threads, peers, reconciler, events);
-        var health = new NodeHealth(config.id(), replicas, reconciler, scheduler, events);
+        var health = new NodeHealth(config.id(), replicas, reconciler, scheduler, removal, events);
         CallListener calls = new CallCounter(metrics);
         var access =
                 new AccessControl(
@@ -140,7 +144,7 @@ record NodeNetwork(
         MetricsWiring.watchUsers(metrics, access, audit);
         metrics.watchMerges(servers::mergeKeysRead);
         return new NodeNetwork(
-                tls, gate, peers, reconciler, standby, health, access, memory, servers);
+                tls, gate, peers, reconciler, removal, standby, health, access, memory, servers);
     }
 
     private static Map<String, InetSocketAddress> etcdListen(KvdConfig config) {

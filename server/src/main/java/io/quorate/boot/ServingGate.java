@@ -7,13 +7,17 @@ import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.console.RecentEvents.Kind;
 import io.quorate.boot.storage.JournalBinding;
 import io.quorate.boot.storage.NodeStorage;
+import io.quorate.boot.storage.RemovalFile;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.LostDiskGuard;
+import io.quorate.replica.node.RemovalGuard;
+import io.quorate.replica.placement.PlacementHost;
 import io.quorate.replica.watch.WatchHub;
 
 import org.slf4j.Logger;
@@ -26,14 +30,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Refuses clients while the other members reject this node because it lost its disk. Also persists
- * and logs whether those members have accepted this node's data directory. Runs on the event loop.
+ * Refuses clients while the other members reject this node, because it lost its disk or would begin
+ * an empty cluster beside their data. Also persists and logs whether those members have accepted
+ * this node's data directory, and whether they have removed the node. Runs on the event loop.
  */
 final class ServingGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingGate.class);
 
-    /** The delay before retrying a failed write of the {@code JournalBinding} file. */
+    /** The delay before retrying a failed write of a file. */
     static final long RETRY_SECONDS = 5;
 
     private final KvdConfig config;
@@ -64,8 +69,40 @@ final class ServingGate {
         long waitNanos = config.cluster().newClusterWait().toNanos();
         var lostDiskGuard =
                 new LostDiskGuard(config.id(), current, members, waitNanos, this::statusChanged);
+        if (!config.isJoining() && storage.directory().identity().restoreId().isEmpty())
+            lostDiskGuard.foundsEmptyCluster();
         logStatus(lostDiskGuard.status());
         return lostDiskGuard;
+    }
+
+    /** Creates and installs the check that keeps this node from serving once it was removed. */
+    RemovalGuard removalGuard(GroupReconciler reconciler) {
+        var guard =
+                new RemovalGuard(
+                        config.id(),
+                        storage.directory().removedInEpoch(),
+                        storage.roster().directory().hasPlacedGroups(),
+                        PlacementHost.REPORT_NANOS,
+                        scheduler,
+                        reconciler,
+                        this::removed);
+        scheduler.admitBy(guard::whyNot);
+        return guard;
+    }
+
+    private void removed(long epoch) {
+        writeRemoval(epoch);
+        LOG.warn(
+                "this node was removed from the cluster, and takes no more writes. Stop it when"
+                        + " 'kvctl member list' shows the change as finished");
+    }
+
+    private void writeRemoval(long epoch) {
+        try {
+            RemovalFile.write(storage.directory().path(), epoch);
+        } catch (IOException e) {
+            retry(RemovalFile.FILE, e, () -> writeRemoval(epoch));
+        }
     }
 
     /** Whether the other members refuse this node. Any thread may call this. */
@@ -76,7 +113,7 @@ final class ServingGate {
     /** Registers a group's watches, to be stopped if peers refuse this node's data directory. */
     void register(WatchHub hub) {
         watches.add(hub);
-        if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
+        whyNotServe().ifPresent(this::refuseClients);
     }
 
     /**
@@ -97,8 +134,9 @@ final class ServingGate {
         write(status);
         logStatus(status);
         announceAcceptance();
-        if (status instanceof DataDirStatus.Refused refused) {
-            refuseClients(refused.by());
+        Optional<Failure> refusal = whyNotServe();
+        if (refusal.isPresent()) {
+            refuseClients(refusal.get());
         } else if (scheduler.isRefusing()) {
             scheduler.refuseAll(Optional.empty());
             watches.forEach(WatchHub::installed);
@@ -115,17 +153,35 @@ final class ServingGate {
             new JournalBinding(storage.journal().identity(), status)
                     .write(storage.directory().path());
         } catch (IOException e) {
-            LOG.error(
-                    "cannot write the file '{}', and tries again in {} s: {}",
-                    JournalBinding.FILE,
-                    RETRY_SECONDS,
-                    e.toString());
-            var _ = eventLoop.schedule(() -> write(status), RETRY_SECONDS, TimeUnit.SECONDS);
+            retry(JournalBinding.FILE, e, () -> write(status));
         }
     }
 
-    private void refuseClients(NodeId knownBy) {
-        scheduler.refuseAll(Optional.of(new Failure.DiskLost(knownBy)));
+    private void retry(String file, IOException failure, Runnable write) {
+        LOG.error(
+                "cannot write the file '{}', and tries again in {} s: {}",
+                file,
+                RETRY_SECONDS,
+                failure.toString());
+        var _ = eventLoop.schedule(write, RETRY_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private Optional<Failure> whyNotServe() {
+        return switch (current) {
+            case DataDirStatus.Refused(NodeId by) -> Optional.of(new Failure.DiskLost(by));
+            case DataDirStatus.Blocked(NodeId by) ->
+                    Optional.of(new Failure.Fenced(whyBlocked(by)));
+            case DataDirStatus.Confirmed _, DataDirStatus.New _, DataDirStatus.Unconfirmed _ ->
+                    Optional.empty();
+        };
+    }
+
+    private static String whyBlocked(NodeId by) {
+        return "begins no empty cluster, because " + by + " holds the data of another one";
+    }
+
+    private void refuseClients(Failure why) {
+        scheduler.refuseAll(Optional.of(why));
         watches.forEach(WatchHub::quarantined);
     }
 
@@ -147,6 +203,16 @@ final class ServingGate {
                                 + " cluster is not new and other members have lost their disks too,"
                                 + " stop this node, and first start the members that still have"
                                 + " their disks");
+            }
+            case DataDirStatus.Blocked(NodeId by) -> {
+                LOG.error(
+                        "this node {}. To add this node to that cluster, run 'kvctl member add'"
+                                + " there, and start this node with --join and an empty --data-dir."
+                                + " To restore a backup, give every member the same --restore-from"
+                                + " and an empty --data-dir. To begin an empty cluster, stop {}",
+                        whyBlocked(by),
+                        by);
+                events.add(Kind.ALARM, "this node " + whyBlocked(by));
             }
             case DataDirStatus.Refused(NodeId by) -> {
                 LOG.error(

@@ -6,6 +6,7 @@ import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
@@ -16,8 +17,10 @@ import io.quorate.peer.v1.Hello;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.PeerListener;
 import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.node.IncarnationCheck;
 import io.quorate.replica.node.LostDiskGuard;
+import io.quorate.replica.node.RemovalGuard;
 import io.quorate.transport.Sockets;
 import io.quorate.wire.Address;
 
@@ -68,10 +71,11 @@ public final class GrpcPeers implements Outbox {
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
     private final SortedMap<GroupId, Members> otherGroups = new TreeMap<>();
     private final AddressChanges moves;
+    private final ReplicaMailbox mailbox;
     private Members members = Members.NONE;
     private Predicate<NodeId> isFenced = _ -> false;
     private boolean isOpen;
-    private boolean isReportedRemoved;
+    private Optional<RemovalGuard> removal = Optional.empty();
 
     /** The other members; empty unless this node is a member itself. */
     private List<NodeId> otherMembers = List.of();
@@ -103,6 +107,7 @@ public final class GrpcPeers implements Outbox {
         this.codec = codec;
         this.lostDiskGuard = lostDiskGuard;
         this.movedTo = movedTo;
+        this.mailbox = mailbox;
         this.moves = new AddressChanges(mailbox);
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
@@ -113,6 +118,7 @@ public final class GrpcPeers implements Outbox {
                         () -> mailbox.status().engine(),
                         clusterVersion,
                         known,
+                        node -> removal.filter(guard -> guard.knowsRemovalOf(node)).isPresent(),
                         node -> isInOtherGroup(node) || isFenced.test(node));
     }
 
@@ -122,6 +128,11 @@ public final class GrpcPeers implements Outbox {
      */
     public void admit(Predicate<NodeId> fenced) {
         isFenced = fenced;
+    }
+
+    /** Sets the guard that is told when a peer says that this node was removed. */
+    public void reportTo(RemovalGuard guard) {
+        removal = Optional.of(guard);
     }
 
     /** A builder for a channel to a peer. The host name is resolved for each connection. */
@@ -294,7 +305,7 @@ public final class GrpcPeers implements Outbox {
         // The sender claims that this node was removed. Ignore that if this node's log says that
         // the sender was removed, as happens after a recovery with --sole-survivor.
         if (members.isRemoved(by)) return;
-        isReportedRemoved = true;
+        removal.ifPresent(guard -> guard.reportedBy(by));
         addresses.forEach(
                 (name, address) -> {
                     if (NodeId.isValid(name) && !name.equals(self.node().name()))
@@ -302,9 +313,22 @@ public final class GrpcPeers implements Outbox {
                 });
     }
 
-    /** Whether this node was removed from the cluster, as its log or a member says. */
+    /** Whether this node was removed from the cluster, as its log says or a member has said. */
     public boolean isRemoved() {
-        return isReportedRemoved || members.isRemoved(self.node());
+        return removal.filter(RemovalGuard::isRemoved).isPresent()
+                || members.isRemoved(self.node());
+    }
+
+    /**
+     * Whether this node has keys or their history in group 1, has other groups or rings, or has a
+     * log that it cannot apply without a leader.
+     */
+    boolean holdsData() {
+        ReplicaStatus first = mailbox.status();
+        EngineStatus engine = first.engine();
+        return first.revision() > 0
+                || !otherGroups.isEmpty()
+                || (engine.leader().isEmpty() && first.appliedIndex() < engine.lastIndex());
     }
 
     private Hello helloTo(NodeId peer) {
@@ -333,10 +357,10 @@ public final class GrpcPeers implements Outbox {
 
     /**
      * A group's leader, if it is known and is another node. Empty while this node takes no part in
-     * the cluster because it may have lost the data on its disk.
+     * the cluster because it may have lost the data on its disk, and once it was removed.
      */
     public Optional<Member> otherLeader(EngineView now) {
-        if (!lostDiskGuard.participates()) return Optional.empty();
+        if (!mayForward()) return Optional.empty();
 
         return now.leader()
                 .map(NodeId::node)
@@ -347,8 +371,13 @@ public final class GrpcPeers implements Outbox {
 
     /** Another member, with the address at which it answers; empty if it is not connected. */
     public Optional<Member> connectedMember(NodeId node) {
-        if (!lostDiskGuard.participates() || !directory.isConnected(node)) return Optional.empty();
+        if (!mayForward() || !directory.isConnected(node)) return Optional.empty();
         return members.find(node).map(this::withConnectedAddress);
+    }
+
+    /** A removed node forwards no call, because the leader that it knows may be removed too. */
+    private boolean mayForward() {
+        return lostDiskGuard.participates() && removal.filter(RemovalGuard::isRemoved).isEmpty();
     }
 
     /** The member, with its address replaced by the one that this node is connected to, if any. */

@@ -1,5 +1,7 @@
 package io.quorate.peer;
 
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
@@ -15,12 +17,15 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Introduces this node to its peers, and decides which peers it accepts.
  *
  * @param status what this node's consensus engine knows of the members
  * @param clusterVersion the version that every member has to support
+ * @param isRemovalApplied whether this node's state shows a node's removal. That also holds while
+ *     the engine's membership is a later one that is not committed
  * @param isStillNeeded whether to accept a node that was removed from the cluster, for example
  *     because another consensus group still has it as a member
  */
@@ -29,6 +34,7 @@ record Handshake(
         Supplier<EngineStatus> status,
         IntSupplier clusterVersion,
         IncarnationCheck.PeerIncarnations known,
+        Predicate<NodeId> isRemovalApplied,
         Predicate<NodeId> isStillNeeded) {
 
     private static final int PROTOCOL = 1;
@@ -42,6 +48,14 @@ record Handshake(
 
     private static final String WAS_REMOVED =
             "was removed from this cluster, and ids are never used again";
+
+    /** The refusal of a node of another cluster or engine. All releases send these words. */
+    private static final Pattern OTHER_CLUSTER =
+            Pattern.compile("\\S+ (belongs to cluster|runs engine) ");
+
+    /** The trailer of a refusal by a node that holds no data. Releases before 0.5.0 omit it. */
+    static final Metadata.Key<String> HOLDS_NO_DATA =
+            Metadata.Key.of("quorate-holds-no-data", Metadata.ASCII_STRING_MARSHALLER);
 
     Hello helloTo(NodeId peer) {
         return Hello.newBuilder()
@@ -163,6 +177,13 @@ record Handshake(
         return reason.endsWith(WITHOUT_ITS_DATA);
     }
 
+    /** Whether a refusal comes from a node of another cluster that may hold data. */
+    static boolean isOtherClusterWithData(String reason, Throwable refusal) {
+        Metadata trailers = Status.trailersFromThrowable(refusal);
+        return OTHER_CLUSTER.matcher(reason).lookingAt()
+                && (trailers == null || !trailers.containsKey(HOLDS_NO_DATA));
+    }
+
     /** Whether a peer refused this node because the node was removed from the cluster. */
     static boolean isRemoval(String reason) {
         return reason.endsWith(WAS_REMOVED);
@@ -171,7 +192,8 @@ record Handshake(
     /** Whether a node's removal is committed. False for an unknown node: it may be a new member. */
     private boolean isRemoved(NodeId node) {
         EngineStatus now = status.get();
-        return now.commitIndex() >= now.membersIndex() && now.members().isRemoved(node);
+        return now.members().isRemoved(node)
+                && (now.commitIndex() >= now.membersIndex() || isRemovalApplied.test(node));
     }
 
     private static String lostDiskMessage(NodeId peer, long before, long now) {

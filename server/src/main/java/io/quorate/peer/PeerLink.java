@@ -432,6 +432,8 @@ final class PeerLink {
             onLoop(
                     () -> {
                         if (Handshake.isLostDisk(why)) lostDiskGuard.refused(peer);
+                        if (Handshake.isOtherClusterWithData(why, cause))
+                            lostDiskGuard.refusedByOtherCluster(System.nanoTime(), peer);
                         if (Handshake.isRemoval(why)) {
                             lostDiskGuard.removed(peer);
                             onRemoved.accept(Map.of());

@@ -1,5 +1,6 @@
 package io.quorate.peer;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -136,7 +137,9 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             Optional<String> reason = handshake.whyNotWelcome(hello);
             if (reason.isPresent()) {
                 logRefusal(hello.getFrom(), reason.get());
-                refuse(Status.FAILED_PRECONDITION.withDescription(reason.get()));
+                var trailers = new Metadata();
+                if (!peers.holdsData()) trailers.put(Handshake.HOLDS_NO_DATA, "true");
+                refuse(Status.FAILED_PRECONDITION.withDescription(reason.get()), trailers);
                 return;
             }
             NodeId peer = new NodeId(hello.getFrom());
@@ -163,8 +166,12 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         }
 
         private void refuse(Status status) {
+            refuse(status, new Metadata());
+        }
+
+        private void refuse(Status status, Metadata trailers) {
             close();
-            Responses.fail(responses, status.asRuntimeException());
+            Responses.fail(responses, status.asRuntimeException(trailers));
         }
 
         private void close() {

@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An operator stops and removes members of whole nodes, with the address of one. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -102,6 +104,46 @@ final class MemberChecksTest {
         expect("keyspace recover carts --accept-data-loss", 0, "Gave up " + holder);
         expect("get --keyspace carts anna", 1, "");
         expect("put --keyspace carts anna tea", 0, "stored");
+    }
+
+    /** n1 began alone, and the others list it without {@code --join}. */
+    @Test
+    void newNodesBeginNoEmptyClusterWhileAListedNodeWithDataRefusesThem() throws Exception {
+        nodes = new TestNodes(directory, 3);
+        nodes.start(1, "--initial-cluster=n1=" + nodes.config(1).addresses().peerListen());
+        until("put greeting hello", 0, "stored");
+        nodes.start(2, "--new-cluster-wait=1s");
+        nodes.start(3, "--new-cluster-wait=1s");
+        entrance = 2;
+        until("get greeting --timeout 1s", 3, "n1 holds the data of another one");
+        until("health --timeout 1s", 3, "unavailable");
+        nodes.stop(1);
+        until("put order paid", 0, "stored");
+    }
+
+    @Test
+    void aRemovedNodeServesOnlyEventualReadsAlsoAfterItRestartsAlone() throws Exception {
+        start(3);
+        until("keyspace create single --group new --copies 1", 0, "single");
+        until("put --keyspace single key old", 0, "stored");
+        Matcher replica =
+                Pattern.compile("\"replicas\":\\[\"n(\\d)")
+                        .matcher(expect("placement -o json", 0, ""));
+        assertTrue(replica.find());
+        int removed = Integer.parseInt(replica.group(1));
+        nodes.stop(removed);
+        entrance = removed % 3 + 1;
+        until("member remove --force n" + removed, 0, "");
+
+        nodes.start(removed);
+        entrance = removed;
+        until("put --keyspace single key new --timeout 1s", 3, "no longer a member");
+        nodes.close();
+        nodes.start(removed);
+        until("get --keyspace single key --consistency eventual", 0, "old");
+        until("put --keyspace single key new --timeout 1s", 3, "no longer a member");
+        String ready = nodes.http(removed, "GET /readyz/any HTTP/1.1");
+        assertTrue(ready.startsWith("HTTP/1.1 503"), ready);
     }
 
     private String expect(String line, int code, String words) {

@@ -40,7 +40,8 @@ final class HandshakeTest {
     private Handshake handshake(NodeId self, long incarnation, long clusterId) {
         var identity =
                 TestNodeInfo.of(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft", "");
-        return new Handshake(identity, () -> status, () -> clusterVersion, this::meet, _ -> false);
+        return new Handshake(
+                identity, () -> status, () -> clusterVersion, this::meet, _ -> false, _ -> false);
     }
 
     /** n1 and n2 remain of a cluster that n9 was removed from by the entry at index 5. */

@@ -83,6 +83,11 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "Ask another member, and see 'kvctl member replace --help'"),
                     new SpecialErrorMessage(
                             Reason.NO_LEADER,
+                            "begins no empty cluster",
+                            "the node is new, and one in its --initial-cluster has other data",
+                            "Ask the node with the data, and see the new node's log"),
+                    new SpecialErrorMessage(
+                            Reason.NO_LEADER,
                             "was removed from the cluster",
                             "the node is no longer a member",
                             "Give --endpoints the address of a member"),

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -32,9 +33,11 @@ import java.util.Set;
  *   store/     the state machine of group 1
  *   roster     the other groups of this node, once there are any
  *   promotion  its part in the promotion of a standby site, once there was one
+ *   removed    that the cluster has removed the node, once the node knows it
  *   groups/    their state machines
  * </pre>
  *
+ * @param removedInEpoch the content of the file {@code removed}, as read at startup
  * @param warnings for the operator, one line each
  */
 public record DataDirectory(
@@ -42,6 +45,7 @@ public record DataDirectory(
         DirectoryLock lock,
         IdentityFile identity,
         KnownPeers knownPeers,
+        OptionalLong removedInEpoch,
         FormatRaiser format,
         List<String> warnings)
         implements AutoCloseable {
@@ -72,8 +76,10 @@ public record DataDirectory(
                 List<String> warnings = restrictToOwner(path).stream().toList();
                 IdentityFile identity = checkOrCreateIdentity(path, node, clusterId, engine);
                 KnownPeers peers = KnownPeers.read(path);
+                OptionalLong removed = RemovalFile.read(path);
                 var format = new FormatRaiser(path);
-                return guard.keep(new DataDirectory(path, lock, identity, peers, format, warnings));
+                return guard.keep(
+                        new DataDirectory(path, lock, identity, peers, removed, format, warnings));
             }
         } catch (IOException failed) {
             throw refusal(path, failed);

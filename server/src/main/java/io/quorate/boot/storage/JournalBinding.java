@@ -29,7 +29,7 @@ public record JournalBinding(long journal, DataDirStatus status) {
         String word =
                 switch (status) {
                     case DataDirStatus.Confirmed _ -> "sure";
-                    case DataDirStatus.New _ -> "new";
+                    case DataDirStatus.New _, DataDirStatus.Blocked _ -> "new";
                     case DataDirStatus.Unconfirmed _ -> "unconfirmed";
                     case DataDirStatus.Refused(NodeId by) -> "refused by " + by;
                 };

@@ -29,4 +29,10 @@ public sealed interface DataDirStatus {
      * for it. So this node has lost its disk, and with it its votes and its log.
      */
     record Refused(NodeId by) implements DataDirStatus {}
+
+    /**
+     * This node would begin an empty cluster, but a node in its {@code --initial-cluster} holds the
+     * data of another cluster, and refuses it. The status lasts only while that node refuses.
+     */
+    record Blocked(NodeId by) implements DataDirStatus {}
 }

@@ -176,6 +176,10 @@ public final class GroupReconciler {
         return first().state.directory().zones().updated(cluster.ids(), announcedZones.get());
     }
 
+    Optional<ManagedGroup> find(GroupId group) {
+        return Optional.ofNullable(groups.get(group));
+    }
+
     ManagedGroup first() {
         return groups.get(GroupId.FIRST);
     }

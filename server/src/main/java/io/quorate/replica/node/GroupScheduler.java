@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -46,6 +47,7 @@ public final class GroupScheduler implements Mailboxes {
     private static final ReplicaInput TICK = new ReplicaInput.Tick();
 
     private static final class Slot {
+        private final GroupId group;
         private final GroupReplica replica;
         private final Queue<ReplicaInput> mailbox = new ArrayDeque<>();
         private int requests;
@@ -57,7 +59,8 @@ public final class GroupScheduler implements Mailboxes {
         private OptionalLong termBeganNanos = OptionalLong.empty();
         private Optional<SiteStatus> site = Optional.empty();
 
-        Slot(GroupReplica replica) {
+        Slot(GroupId group, GroupReplica replica) {
+            this.group = group;
             this.replica = replica;
         }
     }
@@ -84,6 +87,8 @@ public final class GroupScheduler implements Mailboxes {
     private long extraPassNanos = Long.MAX_VALUE;
     private Optional<Supplier<SiteStatus>> site = Optional.empty();
     private LongSupplier siteWakeNanos = () -> Long.MAX_VALUE;
+    private BiFunction<GroupId, ReplicaInput.Request, Optional<Failure>> whyNotAdmit =
+            (_, _) -> Optional.empty();
     private int turnsLeft;
     private int requests;
     private long refused;
@@ -112,6 +117,11 @@ public final class GroupScheduler implements Mailboxes {
     public void follow(Supplier<SiteStatus> status, LongSupplier wakeNanos) {
         site = Optional.of(status);
         siteWakeNanos = wakeNanos;
+    }
+
+    /** Sets a check that may refuse any request to a group. Call before the first run. */
+    public void admitBy(BiFunction<GroupId, ReplicaInput.Request, Optional<Failure>> whyNot) {
+        whyNotAdmit = whyNot;
     }
 
     /** Lets election timeouts grow under load ({@link TimeoutSlack}). Call before the first run. */
@@ -150,7 +160,7 @@ public final class GroupScheduler implements Mailboxes {
      * earlier replica of the group reaches this one.
      */
     public void register(GroupId group, GroupId log, GroupReplica replica) {
-        var slot = new Slot(replica);
+        var slot = new Slot(group, replica);
         InvariantViolation.require(!slots.containsKey(logOf(group)), "%s moves in twice", group);
         slots.put(log, slot);
         if (!log.equals(group)) logs.put(group, log);
@@ -197,6 +207,8 @@ public final class GroupScheduler implements Mailboxes {
                 && !ring.call().readsOneReplica()
                 && fence().isPresent()) {
             request.refuse(fence().orElseThrow());
+        } else if (whyNotAdmit.apply(slot.group, request).isPresent()) {
+            request.refuse(whyNotAdmit.apply(slot.group, request).orElseThrow());
         } else if (requests >= requestsMax && slot.requests >= requestsMax / OWN_SHARE_DIVISOR) {
             refused++;
             slot.replica.refuse(request);

@@ -19,11 +19,18 @@ import java.util.function.Consumer;
  *
  * <p>A new cluster must be able to start while one member is still down. So the node waits only a
  * limited time for silent members. If such a member appears later and refuses the node, the node
- * obeys.
+ * obeys. A member that holds the data of another cluster is not silent: while it refuses, the node
+ * begins no empty cluster beside it.
  *
  * <p>Owned by the node's loop.
  */
 public final class LostDiskGuard {
+
+    /**
+     * A member that has blocked this node counts as silent after so long without a refusal. A link
+     * sends its hello many times in that span.
+     */
+    static final long BLOCK_NANOS = 5_000_000_000L;
 
     private final NodeId self;
     private final long timeoutNanos;
@@ -32,6 +39,8 @@ public final class LostDiskGuard {
     private Members members;
     private DataDirStatus status;
     private Optional<Long> firstAcceptedNanos = Optional.empty();
+    private boolean foundsEmptyCluster;
+    private long blockedNanos;
 
     /**
      * @param status the data directory's status, as last stored
@@ -55,6 +64,11 @@ public final class LostDiskGuard {
         confirmIfAllAccepted();
     }
 
+    /** Declares that this node neither joined its cluster nor was restored from a backup. */
+    public void foundsEmptyCluster() {
+        foundsEmptyCluster = true;
+    }
+
     public DataDirStatus status() {
         return status;
     }
@@ -63,7 +77,7 @@ public final class LostDiskGuard {
     public boolean participates() {
         return switch (status) {
             case DataDirStatus.Confirmed _, DataDirStatus.Unconfirmed _ -> true;
-            case DataDirStatus.New _, DataDirStatus.Refused _ -> false;
+            case DataDirStatus.New _, DataDirStatus.Refused _, DataDirStatus.Blocked _ -> false;
         };
     }
 
@@ -73,6 +87,8 @@ public final class LostDiskGuard {
      * member that is down would keep the node isolated.
      */
     public void tick(long nowNanos) {
+        if (status instanceof DataDirStatus.Blocked && nowNanos - blockedNanos >= BLOCK_NANOS)
+            unblock(nowNanos);
         if (!(status instanceof DataDirStatus.New) || firstAcceptedNanos.isEmpty()) return;
         if (nowNanos - firstAcceptedNanos.get() >= timeoutNanos)
             setStatus(new DataDirStatus.Unconfirmed());
@@ -91,6 +107,7 @@ public final class LostDiskGuard {
         acceptedBy.add(by);
         if (firstAcceptedNanos.isEmpty()) firstAcceptedNanos = Optional.of(nowNanos);
         if (status.equals(new DataDirStatus.Refused(by))) setStatus(new DataDirStatus.New());
+        if (status.equals(new DataDirStatus.Blocked(by))) unblock(nowNanos);
         // A node that knows no members is joining a running cluster, so one peer's acceptance is
         // enough. That is safe: the node has no vote yet, and gets its log from a leader.
         if (status instanceof DataDirStatus.New && members.isEmpty())
@@ -105,10 +122,29 @@ public final class LostDiskGuard {
     public void refused(NodeId by) {
         acceptedBy.remove(by);
         switch (status) {
-            case DataDirStatus.New _, DataDirStatus.Unconfirmed _ ->
+            case DataDirStatus.New _, DataDirStatus.Unconfirmed _, DataDirStatus.Blocked _ ->
                     setStatus(new DataDirStatus.Refused(by));
             case DataDirStatus.Confirmed _, DataDirStatus.Refused _ -> {}
         }
+    }
+
+    /**
+     * Handles a refusal by a node that holds the data of another cluster. It counts only if that
+     * node answers for a member that has never taken part in this node's cluster. Otherwise it has
+     * merely been given that member's address.
+     */
+    public void refusedByOtherCluster(long nowNanos, NodeId by) {
+        boolean isAwaited = members.find(by).filter(it -> it.incarnation().isEmpty()).isPresent();
+        if (!foundsEmptyCluster || !isAwaited) return;
+        acceptedBy.remove(by);
+        blockedNanos = nowNanos;
+        if (isUndecided()) setStatus(new DataDirStatus.Blocked(by));
+    }
+
+    /** Begins the wait for silent members anew. */
+    private void unblock(long nowNanos) {
+        firstAcceptedNanos = firstAcceptedNanos.map(_ -> nowNanos);
+        setStatus(new DataDirStatus.New());
     }
 
     /**
@@ -121,10 +157,12 @@ public final class LostDiskGuard {
         if (!members.isRemoved(self)) refused(by);
     }
 
+    private boolean isUndecided() {
+        return status instanceof DataDirStatus.New || status instanceof DataDirStatus.Unconfirmed;
+    }
+
     private void confirmIfAllAccepted() {
-        boolean isOpen =
-                status instanceof DataDirStatus.New || status instanceof DataDirStatus.Unconfirmed;
-        if (!isOpen || members.isEmpty()) return;
+        if (!isUndecided() || members.isEmpty()) return;
         if (members.ids().stream().allMatch(id -> id.equals(self) || acceptedBy.contains(id)))
             setStatus(new DataDirStatus.Confirmed());
     }

@@ -1,6 +1,7 @@
 package io.quorate.replica.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.TreeMap;
 
@@ -271,6 +273,32 @@ final class GroupReconcilerTest {
         first.state.apply(List.of(cluster.entry(1, first.state.applied().index() + 1)));
         run(1);
         assertEquals(List.of("AddLearners", "Remove", "AddLearners"), asked.subList(0, 3));
+    }
+
+    private RemovalGuard removalGuard(OptionalLong stored, List<Long> epochs) {
+        return new RemovalGuard(N1, stored, false, 1, scheduler, reconciler, epochs::add);
+    }
+
+    @Test
+    void aNodeThatARecoveryLeftBehindCannotRemoveASurvivor() {
+        first.members = MEMBERS.promoted(List.of(N1, N2), 1);
+        List<Long> stored = new ArrayList<>();
+        RemovalGuard guard = removalGuard(OptionalLong.empty(), stored);
+        guard.reportedBy(N3);
+        guard.reportedBy(new NodeId("added-by-n3"));
+        assertFalse(guard.isRemoved());
+        guard.reportedBy(N2);
+        assertEquals(List.of(1L), stored);
+    }
+
+    @Test
+    void aStoredRemovalEndsWhenARecoveryKeepsTheNode() {
+        RemovalGuard guard = removalGuard(OptionalLong.of(0), new ArrayList<>());
+        guard.run(0);
+        assertTrue(guard.isRemoved());
+        first.members = MEMBERS.promoted(List.of(N1), 1);
+        guard.run(1_000_000_000);
+        assertFalse(guard.isRemoved());
     }
 
     @Test

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 final class LostDiskGuardTest {
 
@@ -139,5 +141,47 @@ final class LostDiskGuardTest {
         n1.members(THREE);
         n1.accepted(0, N3);
         assertEquals(List.of(new DataDirStatus.Unconfirmed(), new DataDirStatus.Confirmed()), kept);
+    }
+
+    private LostDiskGuard founder(DataDirStatus status, Members members) {
+        LostDiskGuard n1 = n1(status, members);
+        n1.foundsEmptyCluster();
+        return n1;
+    }
+
+    @Test
+    void aMemberWithOtherDataBlocksAnEmptyClusterUntilItHasBeenSilentForTheTimeout() {
+        LostDiskGuard n1 = founder(new DataDirStatus.New(), THREE);
+        n1.accepted(0, N2);
+        long now = 0;
+        for (; now < 3 * LostDiskGuard.BLOCK_NANOS; now += LostDiskGuard.BLOCK_NANOS / 2) {
+            n1.refusedByOtherCluster(now, N3);
+            n1.tick(now + TIMEOUT);
+        }
+        assertEquals(List.of(new DataDirStatus.Blocked(N3)), kept);
+        now += LostDiskGuard.BLOCK_NANOS;
+        n1.tick(now);
+        assertFalse(n1.participates());
+        n1.tick(now + TIMEOUT);
+        assertEquals(new DataDirStatus.Unconfirmed(), n1.status());
+    }
+
+    @Test
+    void aMemberWithOtherDataThatComesLateIsObeyedUntilItAccepts() {
+        LostDiskGuard n1 = founder(new DataDirStatus.Unconfirmed(), THREE);
+        n1.accepted(0, N2);
+        n1.refusedByOtherCluster(0, N3);
+        assertFalse(n1.participates());
+        n1.accepted(0, N3);
+        assertEquals(new DataDirStatus.Confirmed(), n1.status());
+    }
+
+    @Test
+    void anotherClusterBlocksNoRestoredNodeAndNoClusterInWhichItsMemberTookPart() {
+        n1(new DataDirStatus.New(), THREE).refusedByOtherCluster(0, N3);
+        founder(new DataDirStatus.Confirmed(), THREE).refusedByOtherCluster(0, N3);
+        Members met = THREE.withIncarnations(new TreeMap<>(Map.of(N3, 7L)));
+        founder(new DataDirStatus.Unconfirmed(), met).refusedByOtherCluster(0, N3);
+        assertEquals(List.of(), kept);
     }
 }
