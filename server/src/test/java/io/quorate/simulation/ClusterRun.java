@@ -139,10 +139,18 @@ final class ClusterRun {
             return;
         }
         new FinalPhase(groups, cluster, healer).run();
-        if (txns.isEmpty()) return;
+        txns.ifPresent(this::verifyTxns);
+        if (plan.placement().isPresent()
+                && plan.standby().isEmpty()
+                && backup.isEmpty()
+                && world.swarm().diskLosses() == SwarmConfig.DiskLosses.SURVIVABLE)
+            new RemovedNodePhase(groups, cluster, healer).run();
+    }
+
+    private void verifyTxns(TxnWorkload workload) {
         new ProgressWaiter(groups.first(), cluster)
-                .until("callers whose transactions end", txns.get()::isIdle);
-        txns.get().verify();
+                .until("callers whose transactions end", workload::isIdle);
+        workload.verify();
     }
 
     /** How many operations all clients have begun. */

@@ -30,6 +30,7 @@ import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.replica.node.PlacementReconciler;
+import io.quorate.replica.node.RemovalGuard;
 import io.quorate.replica.standby.PromotionPlan;
 import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.storage.MemoryStates;
@@ -68,6 +69,7 @@ public final class SimulatedGroupHost {
     private final SimulatedHost host;
     private final World world;
     private final GroupReconciler steward;
+    private final RemovalGuard removal;
     private final StandbyDriver standby;
     private final SortedMap<GroupId, SimulatedReplica> held = new TreeMap<>();
     private final SortedMap<GroupId, SimulatedRingReplica> rings = new TreeMap<>();
@@ -93,6 +95,16 @@ public final class SimulatedGroupHost {
                         this::follow,
                         () -> placement.zones(residents.connected()),
                         placement);
+        removal =
+                new RemovalGuard(
+                        host.id(),
+                        host.storage().removedInEpoch(),
+                        wanted.hasPlacedGroups(),
+                        placement.reportNanos(),
+                        residents,
+                        steward,
+                        host.storage()::storeRemoval);
+        residents.admitBy(removal::whyNot);
         standby = new SimulatedStandbyHost(process, groups, residents, steward).newDriver();
         residents.follow(standby::site, standby::wakeNanos);
         forPeers = standby.intercept(steward.intercept(process, process));
@@ -163,6 +175,10 @@ public final class SimulatedGroupHost {
         return all;
     }
 
+    RemovalGuard removal() {
+        return removal;
+    }
+
     public TxnDriver txns() {
         return steward.txns();
     }
@@ -220,6 +236,7 @@ public final class SimulatedGroupHost {
     void look(long nowNanos) {
         groups.rings().forEach(SimulatedRing::follow);
         steward.reconcile(nowNanos);
+        removal.run(nowNanos);
         standby.run(nowNanos);
     }
 

@@ -95,12 +95,20 @@ final class SimulatedHandshake {
         belonging.tick(host.clock().at(world.nowNanos()));
         var known = new TreeSet<>(members.ids());
         known.addAll(greeters);
-        known.removeAll(takenBy);
         known.remove(host.id());
+        for (NodeId peer : known) {
+            if (host.isToldOfRemovalBy(peer)) toldOfRemoval(peer);
+        }
+        known.removeAll(takenBy);
         for (NodeId peer : known) host.greet(peer, isTaken -> answered(peer, isTaken));
         return belonging.status() instanceof DataDirStatus.Confirmed
                 ? 10 * GREETING_NANOS
                 : GREETING_NANOS;
+    }
+
+    private void toldOfRemoval(NodeId by) {
+        if (host.isWitness() && !members.isRemoved(by)) host.removalCheck().told();
+        host.process().orElseThrow().hosting().removal().reportedBy(by);
     }
 
     private void answered(NodeId by, boolean isTaken) {

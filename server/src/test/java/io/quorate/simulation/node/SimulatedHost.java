@@ -17,6 +17,7 @@ import io.quorate.replica.journal.MemoryDisk;
 import io.quorate.replica.standby.PromotionState;
 import io.quorate.simulation.SoleSurvivorPhase;
 import io.quorate.simulation.check.PromotionCheck;
+import io.quorate.simulation.check.RemovalCheck;
 import io.quorate.simulation.world.GroupMessage;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.RollingUpgrade;
@@ -64,6 +65,7 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
     private final SplittableRandom random;
     private final SimulatedClock clock;
     private final DiskCorruption corruption;
+    private final RemovalCheck removalCheck;
     private final Set<Caller> callers = new LinkedHashSet<>();
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
     private final List<NodeId> ids;
@@ -99,6 +101,7 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
         ties = SimulatedJournalBinding.first(index);
         clock = new SimulatedClock(random.nextLong());
         corruption = new DiskCorruption(id);
+        removalCheck = new RemovalCheck(id);
     }
 
     public void connect(SimulatedNetwork to) {
@@ -450,6 +453,23 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
     @Override
     public boolean takes(int from, long incarnation) {
         return process.get().greeted(ids.get(from), incarnation);
+    }
+
+    @Override
+    public boolean knowsRemovalOf(int peer) {
+        return replica(GroupId.FIRST)
+                .flatMap(first -> first.state().members())
+                .filter(members -> members.isRemoved(ids.get(peer)))
+                .isPresent();
+    }
+
+    /** Whether a peer answers a ping of this node by saying that it was removed. */
+    boolean isToldOfRemovalBy(NodeId peer) {
+        return network.tellsOfRemoval(index, ids.indexOf(peer));
+    }
+
+    public RemovalCheck removalCheck() {
+        return removalCheck;
     }
 
     /** Introduces this node to a peer; who answers is told to the same life. */

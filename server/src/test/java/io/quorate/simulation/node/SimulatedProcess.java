@@ -174,7 +174,9 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
     }
 
     /** Takes what a client asks, or refuses it. */
-    void request(GroupId group, ReplicaInput.Request request) {
+    void request(GroupId group, ReplicaInput.Request asked) {
+        ReplicaInput.Request request =
+                host.isWitness() ? host.removalCheck().observe(group, asked) : asked;
         guard(
                 () ->
                         entrance.whyNotServe()

@@ -14,6 +14,7 @@ import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ public final class SimulatedStorage {
     private final List<Runnable> hanging = new ArrayList<>();
     private Directory roster = Directory.EMPTY;
     private PromotionState promotion = PromotionState.NONE;
+    private OptionalLong removedInEpoch = OptionalLong.empty();
     private double slowness = 1;
     private boolean isHung;
 
@@ -91,6 +93,15 @@ public final class SimulatedStorage {
 
     void store(PromotionState next) {
         promotion = next;
+    }
+
+    /** What the node has stored about its removal. */
+    OptionalLong removedInEpoch() {
+        return removedInEpoch;
+    }
+
+    void storeRemoval(long epoch) {
+        removedInEpoch = OptionalLong.of(epoch);
     }
 
     /** Deletes the states of ended groups and of retired replicas. */

@@ -28,6 +28,9 @@ public final class SimulatedNetwork {
         /** Whether it takes a peer with this data directory, if it is up. */
         boolean takes(int from, long incarnation);
 
+        /** Whether it has applied the removal of a peer, if it is up. */
+        boolean knowsRemovalOf(int peer);
+
         /** Counts up with every process of the node: a connection does not outlive it. */
         int life();
     }
@@ -96,6 +99,12 @@ public final class SimulatedNetwork {
                     if (!isThere || isCut || caller.life() != life) return;
                     response.accept(receivers.get(to).takes(from, caller.incarnation()));
                 });
+    }
+
+    /** Whether a node that pings another now would be told that it was removed. */
+    public boolean tellsOfRemoval(int from, int to) {
+        Receiver asked = receivers.get(to);
+        return asked.isUp() && asked.knowsRemovalOf(from) && !isCut(from, to);
     }
 
     /** Takes what a turn sends to one peer. */
