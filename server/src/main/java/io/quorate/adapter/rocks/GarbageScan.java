@@ -56,6 +56,11 @@ record GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShor
         boolean isLast() {
             return Arrays.equals(to, END);
         }
+
+        /** This range, if so many bytes of its garbage cannot be freed yet. */
+        Usage keeping(long pinnedBytes) {
+            return new Usage(from, to, storedBytes, Math.min(storedBytes, liveBytes + pinnedBytes));
+        }
     }
 
     boolean isWorthCompacting(Usage range) {

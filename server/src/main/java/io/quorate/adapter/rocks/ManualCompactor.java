@@ -96,7 +96,9 @@ final class ManualCompactor implements AutoCloseable {
             boolean mayOverwrite = batch.putsIn(of.family) && !of.isAppendOnly();
             if (deletes) of.hasDeletes = true;
             if (mayOverwrite && !of.isWritten) of.isWritten = true;
-            if (of.isRequested || !(deletes || mayOverwrite)) continue;
+            if (!(deletes || mayOverwrite)) continue;
+            if (!of.isChanged) of.isChanged = true;
+            if (of.isRequested) continue;
             of.isRequested = true;
             isNew = true;
         }
@@ -154,14 +156,17 @@ final class ManualCompactor implements AutoCloseable {
         /** Whether rows were written since the compactor's last check, about a second ago. */
         private volatile boolean isWritten;
 
+        /** Whether rows were deleted or overwritten since the last pass began. */
+        private volatile boolean isChanged;
+
         private boolean isRunning;
 
         /** Whether the last scan found garbage worth compacting, but could not free it. */
         private boolean hasGarbage;
 
         /**
-         * The next garbage scan waits until all RocksDB snapshots older than this sequence number
-         * are closed; 0 if no scan waits.
+         * A full garbage scan waits until all RocksDB snapshots older than this sequence number are
+         * closed; 0 if no scan waits. Until then, scans free only rows that no snapshot shows.
          */
         private long awaitedSequence;
 
@@ -222,7 +227,8 @@ final class ManualCompactor implements AutoCloseable {
         /** Returns whether the pass goes on. */
         private boolean compactNextRange() throws RocksDBException {
             GarbageScan.Usage range = scan.next(next);
-            if (scan.isWorthCompacting(range)) compact(range);
+            GarbageScan.Usage freeable = range.keeping(pinnedBytes(range));
+            if (scan.isWorthCompacting(freeable)) compact(freeable);
             next = range.to();
             // The column family CHANGES is sorted by revision, and only its oldest rows are
             // deleted. So once a range is mostly live rows, the scan can stop.
@@ -255,16 +261,21 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         /**
-         * Starts a garbage scan, unless a RocksDB snapshot older than the deletes is open.
-         * Compaction would keep the deleted rows for that snapshot, and free nothing.
+         * Starts a garbage scan. Compaction keeps the rows that an open RocksDB snapshot shows, so
+         * the scan first lets short reads end. A long read, such as a scrub, must not keep the rows
+         * that were written after it began. So beside it a scan starts whenever rows have changed,
+         * and a full scan stays requested for the time after the read.
          */
         private boolean begin() throws RocksDBException {
-            if (awaitedSequence == 0) awaitedSequence = db.getLatestSequenceNumber();
-            if (oldestView() < awaitedSequence) return false;
-            awaitedSequence = 0;
-            isRequested = false;
+            boolean hasWaited = awaitedSequence != 0;
+            if (!hasWaited) awaitedSequence = db.getLatestSequenceNumber();
+            boolean isBesideOldView = oldestView() < awaitedSequence;
+            if (isBesideOldView && !(hasWaited && isChanged)) return false;
+            if (!isBesideOldView) awaitedSequence = 0;
+            isRequested = isBesideOldView;
+            isChanged = false;
             hasDeletes = false;
-            hasGarbage = false;
+            hasGarbage = isBesideOldView;
             next = GarbageScan.FIRST;
             throttle.passBegins();
             return true;
@@ -299,13 +310,28 @@ final class ManualCompactor implements AutoCloseable {
         private long bytesOfFilesAround(GarbageScan.Usage range) {
             byte[] from = range.from();
             byte[] to = range.to();
-            for (SstFileMetaData file : files().toList()) {
-                if (isBefore(file.largestKey(), range.from())) continue;
-                if (isBefore(range.to(), file.smallestKey())) continue;
+            for (SstFileMetaData file : filesOverlapping(range).toList()) {
                 if (isBefore(file.smallestKey(), from)) from = file.smallestKey();
                 if (isBefore(to, file.largestKey())) to = file.largestKey();
             }
             return scan.storedBytes(from, to);
+        }
+
+        /** An upper bound on the bytes of a range that an old RocksDB snapshot keeps. */
+        private long pinnedBytes(GarbageScan.Usage range) throws RocksDBException {
+            if (awaitedSequence == 0) return 0;
+            long oldest = oldestView();
+            return filesOverlapping(range)
+                    .filter(file -> file.smallestSeqno() <= oldest)
+                    .mapToLong(SstFileMetaData::size)
+                    .sum();
+        }
+
+        private Stream<SstFileMetaData> filesOverlapping(GarbageScan.Usage range) {
+            return files().filter(
+                            file ->
+                                    !isBefore(file.largestKey(), range.from())
+                                            && !isBefore(range.to(), file.smallestKey()));
         }
 
         private Stream<SstFileMetaData> files() {

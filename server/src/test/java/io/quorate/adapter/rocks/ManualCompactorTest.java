@@ -181,11 +181,33 @@ final class ManualCompactorTest {
             Set<Path> before = tableFiles();
             removeAllButOne();
             store.compactNow();
+            store.compactNow();
             assertEquals(before, tableFiles());
         }
         while (store.compactionStep() != ManualCompactor.Progress.DONE)
             LockSupport.parkNanos(10_000_000);
         assertTrue(store.bytes() < 3 << 20, store.bytes() + " bytes");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LATEST", "CHANGES", "HISTORY", "VALUES"})
+    void aViewKeepsNoSpaceThatWasWrittenAfterItBegan(ColumnFamily family) {
+        store.addValues();
+        Bytes shown = Bytes.utf8("shown");
+        write(batch -> batch.put(family, shown, MIB));
+        store.flush();
+        try (var view = store.view()) {
+            write(batch -> batch.delete(family, shown));
+            fill(family);
+            for (int i = 0; i < VALUES; i++) {
+                Bytes key = key(i);
+                write(batch -> batch.delete(family, key));
+            }
+            store.compactNow();
+            store.compactNow();
+            assertTrue(store.bytes() < 3 << 20, store.bytes() + " bytes");
+            assertEquals(Optional.of(MIB), view.get(family, shown));
+        }
     }
 
     /** A quorum keyspace removes one range for each replica, behind the live rows of others. */
