@@ -2,6 +2,7 @@ package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Limits;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
@@ -54,9 +55,6 @@ public final class RocksStore implements Store {
      * cached.
      */
     private static final int GETS_PER_CACHE_FILL = 8;
-
-    /** The smallest value that goes to a blob file. For smaller ones, reads would lose too much. */
-    private static final int SEPARATE_BYTES_MIN = 2 << 10;
 
     private static final long LOCK_POLL_NANOS = 10_000_000;
 
@@ -119,7 +117,7 @@ public final class RocksStore implements Store {
 
     @Override
     public boolean separates(int valueBytes) {
-        if (valueBytes < SEPARATE_BYTES_MIN) return false;
+        if (valueBytes < Limits.LARGE_VALUE_BYTES_MIN) return false;
         if (has(ColumnFamily.VALUES)) return true;
         if (isAddingValues.compareAndSet(false, true))
             Thread.ofPlatform().name("values").daemon().start(this::addValues);

@@ -96,7 +96,7 @@ public final class ClusterVersion {
     /**
      * The rules for applying a command, named after the cluster version that introduced them. All
      * replicas must apply a command by the same rules. Version 2's rules apply if the leader set a
-     * flag in the command. Version 9's rules apply to all entries after the upgrade to version 9.
+     * flag in the command. Later rules apply to all entries after the upgrade to their version.
      */
     public enum ApplyRules {
         OF_VERSION_1,
@@ -112,7 +112,15 @@ public final class ClusterVersion {
          * add more, even when the overall limit is reached. Also, the size limit on a transaction's
          * response no longer limits the bytes that the transaction overwrites or deletes.
          */
-        OF_VERSION_9
+        OF_VERSION_9,
+
+        /** The rules since cluster version 10. A compare pays extra for each large value. */
+        OF_VERSION_10;
+
+        /** Whether these rules are those of {@code version} or later ones. */
+        public boolean include(ApplyRules version) {
+            return compareTo(version) >= 0;
+        }
     }
 
     private ClusterVersion() {}

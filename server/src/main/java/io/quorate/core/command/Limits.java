@@ -90,6 +90,19 @@ public final class Limits {
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
 
     /**
+     * The smallest value that a store may keep in a blob file, apart from its key. For smaller
+     * values, reads would lose too much. Changing it would make replicas diverge.
+     */
+    public static final int LARGE_VALUE_BYTES_MIN = 2 << 10;
+
+    /**
+     * What the lookup of a large value counts toward {@link #ENTRY_READ_BYTES_MAX}, from cluster
+     * version 10 on. It takes as long as a scan of this many bytes. Changing it would make replicas
+     * diverge.
+     */
+    public static final int LARGE_VALUE_LOOKUP_BYTES = 24 << 10;
+
+    /**
      * How many bytes of keys one log entry may delete, from cluster version 2 on. Each deleted key
      * is copied into up to four rows of the store's write batch. Changing the limit would make
      * replicas of different releases diverge.

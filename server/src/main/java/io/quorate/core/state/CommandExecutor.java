@@ -3,6 +3,7 @@ package io.quorate.core.state;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Owner;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Compare;
@@ -39,6 +40,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -68,6 +70,7 @@ final class CommandExecutor {
     private final KeyspaceTable keyspaces;
     private final TxnTable txns;
     private final LoadTable load;
+    private final IntSupplier clusterVersion;
     private final IntFunction<Usage> reserved;
     private final EntryBudget budget = new EntryBudget();
     private final SequencedMap<Long, Long> ttlLeases = new LinkedHashMap<>();
@@ -83,7 +86,9 @@ final class CommandExecutor {
             LeaseTable leases,
             KeyspaceTable keyspaces,
             TxnTable txns,
-            LoadTable load) {
+            LoadTable load,
+            IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.load = load;
         this.views = views;
         this.txns = txns;
@@ -130,7 +135,10 @@ final class CommandExecutor {
     Outcome dryRun(TxnPart part) {
         if (load.isLoading()) return LOADING;
         entryChanges.begin();
-        budget.begin(ApplyRules.OF_VERSION_2);
+        budget.begin(
+                clusterVersion.getAsInt() >= ClusterVersion.WITH_SAFE_RECOVERY
+                        ? ApplyRules.OF_VERSION_10
+                        : ApplyRules.OF_VERSION_2);
         run = Run.DRY;
         List<Compare> compares = part.txn().compares();
         int met = 0;
@@ -174,7 +182,7 @@ final class CommandExecutor {
 
     /** Executes a change, and rejects it if it exceeds a keyspace quota or the lease limit. */
     private Outcome executeChange(Command.Change change) {
-        if (rules == ApplyRules.OF_VERSION_9 && change instanceof Command.Txn)
+        if (rules.include(ApplyRules.OF_VERSION_9) && change instanceof Command.Txn)
             budget.countEndedApart();
         Outcome outcome = executeOperation(change);
         keyspaces.checkQuota(entryChanges.changes(), reserved).ifPresent(budget::reject);
@@ -449,17 +457,25 @@ final class CommandExecutor {
     private boolean holds(Compare compare) {
         boolean[] all = {true};
         boolean[] any = {false};
-        boolean needsValue = compare.test() instanceof Compare.Test.Value;
         visit(
                 compare.keys(),
                 (_, live) -> {
                     any[0] = true;
-                    Version found =
-                            needsValue ? entryChanges.version(live) : live.versionInMemory();
-                    all[0] = compare.holds(Optional.of(found));
+                    all[0] = holds(compare, live);
                     return all[0];
                 });
         return any[0] ? all[0] : compare.holds(Optional.empty());
+    }
+
+    /** Tests one key. Reads the key's value only if the value's length does not decide the test. */
+    private boolean holds(Compare compare, VersionRow live) {
+        if (!(compare.test() instanceof Compare.Test.Value(Compare.Relation by, Bytes operand)))
+            return compare.holds(Optional.of(live.versionInMemory()));
+        boolean isEquality = by == Compare.Relation.EQUAL || by == Compare.Relation.NOT_EQUAL;
+        if (isEquality && live.valueBytes() != operand.size())
+            return by == Compare.Relation.NOT_EQUAL;
+        return budget.countCompared(live.valueBytes())
+                && compare.holds(Optional.of(entryChanges.version(live)));
     }
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {

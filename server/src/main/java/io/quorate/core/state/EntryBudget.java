@@ -18,6 +18,7 @@ final class EntryBudget {
     private int keysMax;
     private int keys;
     private boolean isOfVersion1;
+    private boolean countsLargeValues;
     private long readBytes;
     private long bytesMax;
     private long endedBytesMax;
@@ -31,6 +32,7 @@ final class EntryBudget {
 
     void begin(ApplyRules rules) {
         isOfVersion1 = rules == ApplyRules.OF_VERSION_1;
+        countsLargeValues = rules.include(ApplyRules.OF_VERSION_10);
         keysMax = Limits.ENTRY_KEYS_MAX;
         keys = 0;
         readBytes = 0;
@@ -92,6 +94,15 @@ final class EntryBudget {
         if (!isOfVersion1 && readBytes > Limits.ENTRY_READ_BYTES_MAX)
             reject(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
         return rejection.isEmpty();
+    }
+
+    /**
+     * Counts the lookup of a value that a compare needs. A large value counts on every replica,
+     * also on one that stores it inline. Returns whether applying the entry may continue.
+     */
+    boolean countCompared(int valueBytes) {
+        boolean isLookup = countsLargeValues && valueBytes >= Limits.LARGE_VALUE_BYTES_MIN;
+        return countRead(isLookup ? Limits.LARGE_VALUE_LOOKUP_BYTES : 0);
     }
 
     /**

@@ -29,6 +29,7 @@ import io.quorate.core.state.batch.BatchChanges;
 import io.quorate.core.state.batch.EntryChanges;
 import io.quorate.core.state.batch.WatchEventBuffer;
 import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.PurgeRows;
@@ -194,7 +195,8 @@ public final class KeyValueMachine {
         var entryChanges =
                 new EntryChanges(pending, this::layOut, this.new ChangeDispatcher(), empty);
         this.executor =
-                new CommandExecutor(store::view, entryChanges, leases, keyspaces, txns, load);
+                new CommandExecutor(
+                        store::view, entryChanges, leases, keyspaces, txns, load, version::now);
         this.loader =
                 new KeyspaceLoader(
                         store,
@@ -510,10 +512,7 @@ public final class KeyValueMachine {
                 yield outcome;
             }
             case COMMAND -> {
-                ApplyRules rules =
-                        version.now() >= ClusterVersion.WITH_RESERVES
-                                ? ApplyRules.OF_VERSION_9
-                                : CommandCodec.rules(entry.payload());
+                ApplyRules rules = rulesOf(entry.payload());
                 Command request = CommandCodec.decode(entry.payload());
                 Caller caller = request instanceof Command.By by ? by.caller() : Caller.ANONYMOUS;
                 yield switch (authorizer.authorize(request)) {
@@ -788,7 +787,7 @@ public final class KeyValueMachine {
             digest.changed(change.row(), change.live(), change.left());
             leases.moved(change.row(), change.leaseBefore(), change.lease());
             keyspaces.changed(change);
-            if (!load.isLoading()) events.add(change, store);
+            if (!load.isLoading()) events.add(change, pending::lookUpValue);
         }
 
         @Override
@@ -802,5 +801,16 @@ public final class KeyValueMachine {
             leases.moved(row, live.readHead().lease(), 0);
             keyspaces.removed(RowLayout.keyspace(row), KeyspaceTable.size(row, live));
         }
+    }
+
+    /** Begins a scan that checks all rows for bit rot. The caller closes it. */
+    public ScrubScan scrub() {
+        return new ScrubScan(store, revision(), digest());
+    }
+
+    private ApplyRules rulesOf(Bytes command) {
+        if (version.now() >= ClusterVersion.WITH_SAFE_RECOVERY) return ApplyRules.OF_VERSION_10;
+        if (version.now() >= ClusterVersion.WITH_RESERVES) return ApplyRules.OF_VERSION_9;
+        return CommandCodec.rules(command);
     }
 }

@@ -11,7 +11,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.session.Floor;
-import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.core.state.mvcc.PurgeRows.PurgePage;
 import io.quorate.replica.digest.DigestStatus;
 import io.quorate.replica.digest.ScrubReads;
@@ -216,7 +216,7 @@ public sealed interface ReplicaInput {
     /** A snapshot operation on disk has finished. */
     record FromSnapshotStore(SnapshotResult callback) implements ForGroup {}
 
-    record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ForGroup {}
+    record Scrubbed(ScrubScan scan, ScrubReads.Progress progress) implements ForGroup {}
 
     /**
      * A request to compare the members' state digests. The callback runs once, on the event loop,

@@ -1,6 +1,6 @@
 package io.quorate.replica.digest;
 
-import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.digest.ScrubScan;
 
 /** Reads the rows of a store for a scrub, off the loop. */
 public interface ScrubReads {
@@ -13,5 +13,5 @@ public interface ScrubReads {
     }
 
     /** Scans this many more bytes. The result reaches {@link CorruptionChecker} as an input. */
-    void scrub(DigestScan scan, long bytes);
+    void scrub(ScrubScan scan, long bytes);
 }

@@ -3,10 +3,8 @@ package io.quorate.replica.digest;
 import io.quorate.core.Alarm;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.Timed;
-import io.quorate.core.command.Digest;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.digest.DigestScan;
-import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.replica.snapshot.ByteRateLimiter;
 
 import java.util.Optional;
@@ -15,7 +13,8 @@ import java.util.function.Consumer;
 /**
  * Finds bit rot in the background: reads all rows at a bounded rate, recomputes their digest, and
  * compares it with the stored digest. Corruption on disk changes only the recomputed one. The scrub
- * reads a point-in-time view, so later writes do not affect it.
+ * reads the live rows in a point-in-time view, so later writes do not affect it. Then it reads the
+ * history.
  */
 public final class Scrubber implements Timed {
 
@@ -26,15 +25,13 @@ public final class Scrubber implements Timed {
     private static final long WAIT_NANOS = 1_000_000_000;
 
     private static final class Run {
-        final DigestScan scan;
-        final Digest expected;
+        final ScrubScan scan;
         final long beganNanos;
         boolean isReading;
         long bytes;
 
-        Run(KeyValueView view, long nowNanos) {
-            this.expected = view.digest();
-            this.scan = view.scan();
+        Run(ScrubScan scan, long nowNanos) {
+            this.scan = scan;
             this.beganNanos = nowNanos;
         }
     }
@@ -80,7 +77,7 @@ public final class Scrubber implements Timed {
             if (scans.capacity() == 0) return;
             scans.hold(1);
             hasRun = true;
-            run = Optional.of(new Run(state.view(), nowNanos));
+            run = Optional.of(new Run(state.scrub(), nowNanos));
             rate.begin(nowNanos);
         }
         rate.refill(nowNanos);
@@ -104,7 +101,7 @@ public final class Scrubber implements Timed {
     }
 
     /** Handles a finished scrub step. If the scrub was aborted meanwhile, closes its scan. */
-    public void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
+    public void read(long nowNanos, ScrubScan scan, ScrubReads.Progress progress) {
         if (run.isEmpty() || run.get().scan != scan) {
             scan.close();
             return;
@@ -116,7 +113,7 @@ public final class Scrubber implements Timed {
             case MORE -> readNext();
             case CLOSED -> end(nowNanos, DigestEvent.Result.ABORTED);
             case OVER -> {
-                boolean matches = scan.digest().equals(run.get().expected);
+                boolean matches = scan.matchesDigest();
                 end(nowNanos, matches ? DigestEvent.Result.INTACT : DigestEvent.Result.CORRUPT);
             }
         }

@@ -2,7 +2,7 @@ package io.quorate.replica.storage;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.api.Flusher;
 import io.quorate.replica.api.ReplicaInput;
@@ -148,13 +148,13 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads {
     }
 
     @Override
-    public void scrub(DigestScan scan, long bytes) {
+    public void scrub(ScrubScan scan, long bytes) {
         runner.post(
                 Cost.BLOCK,
                 () -> inputs.accept(new ReplicaInput.Scrubbed(scan, read(scan, bytes))));
     }
 
-    private static Progress read(DigestScan scan, long bytes) {
+    private static Progress read(ScrubScan scan, long bytes) {
         try {
             return scan.readMore(bytes) ? Progress.MORE : Progress.OVER;
         } catch (IllegalStateException closed) {

@@ -15,6 +15,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.ColumnFamily;
@@ -239,6 +240,33 @@ final class BlobFilesTest {
 
         flipBitInBlobFile();
         assertThrows(InvariantViolation.class, this::firstValueOfRange);
+    }
+
+    @Test
+    void aScrubFindsAFlippedBitInASupersededValue() throws IOException {
+        store.addValues();
+        var state = new KeyValueMachine(store);
+        var raise = new Command.RaiseVersion(ClusterVersion.WITH_SEPARATE_VALUES);
+        var old = new Command.Put(Keyspaces.DEFAULT, key(1), value(1));
+        var live = new Command.Put(Keyspaces.DEFAULT, key(1), key(1));
+        for (Command command : List.of(raise, old, live)) {
+            var entry = Entry.command(1, state.applied().index() + 1, CommandCodec.encode(command));
+            assertTrue(state.apply(List.of(entry)).isPresent());
+        }
+        store.flush();
+        assertTrue(scrubbedBytes() > VALUE_BYTES);
+
+        flipBitInBlobFile();
+        assertEquals(key(1), firstValueOfRange());
+        assertThrows(InvariantViolation.class, this::scrubbedBytes);
+    }
+
+    private long scrubbedBytes() {
+        try (ScrubScan scan = new KeyValueMachine(store).scrub()) {
+            while (scan.readMore(1)) {}
+            assertTrue(scan.matchesDigest());
+            return scan.bytes();
+        }
     }
 
     @Test

@@ -14,9 +14,11 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Compare;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
@@ -39,6 +41,8 @@ import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -109,6 +113,42 @@ class LargeValuesTest {
             while (scan.readMore(Long.MAX_VALUE)) {}
             return scan.digest();
         }
+    }
+
+    private static Command comparingAll(Compare.Relation by, Bytes operand) {
+        var compare = new Compare(ALL, new Compare.Test.Value(by, operand));
+        return new Command.Txn(List.of(compare), List.of(), List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LARGE_BYTES, Integer.MAX_VALUE})
+    void aCompareCountsTheLookupsOfLargeValuesWhateverTheLayout(int separatedFrom) {
+        state = upgraded(new MemoryStore().separatingFrom(separatedFrom));
+        Bytes value = value(1, Limits.LARGE_VALUE_BYTES_MIN);
+        for (int i = 0; i < 2_600; i++) apply(state, new Command.Put(DEFAULT, key(i), value));
+        Command readsAll = comparingAll(Compare.Relation.EQUAL, value);
+        var holds = new Outcome.Txn(state.revision(), Outcome.Branch.SUCCESS, List.of());
+        assertEquals(holds, apply(state, readsAll));
+
+        apply(state, new Command.RaiseVersion(ClusterVersion.WITH_SAFE_RECOVERY));
+        assertEquals(
+                new Outcome.Refused(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX)),
+                apply(state, readsAll));
+        assertEquals(holds, apply(state, comparingAll(Compare.Relation.NOT_EQUAL, Bytes.EMPTY)));
+    }
+
+    @Test
+    void aBatchEndsEarlyIfItLooksUpManyValuesForWatches() {
+        int keys = 2 * Limits.APPLY_WORK_BYTES_MAX / Limits.LARGE_VALUE_LOOKUP_BYTES;
+        for (int i = 0; i < keys; i++) apply(state, put(i));
+        state = new KeyValueMachine(store, 0);
+        state.events().enable();
+        long next = state.applied().index() + 1;
+        List<Entry> overwrites =
+                IntStream.range(0, keys)
+                        .mapToObj(i -> Entry.command(1, next + i, CommandCodec.encode(put(i))))
+                        .toList();
+        assertTrue(state.apply(overwrites).orElseThrow().size() <= keys / 2 + 1);
     }
 
     @Test

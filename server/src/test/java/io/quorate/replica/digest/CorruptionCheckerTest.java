@@ -20,7 +20,7 @@ import io.quorate.core.engine.FakeEngineView;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class CorruptionCheckerTest {
     private static final DigestLimits LIMITS =
             new DigestLimits(SECOND_NANOS, 1 << 20, SECOND_NANOS);
 
-    private final List<DigestScan> scans = new ArrayList<>();
+    private final List<ScrubScan> scans = new ArrayList<>();
     private final List<String> shown = new ArrayList<>();
     private final List<DigestMessage> told = new ArrayList<>();
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
@@ -151,7 +151,7 @@ class CorruptionCheckerTest {
     private void scrub() {
         digests.tick(0);
         digests.tick(SECOND_NANOS);
-        DigestScan scan = scans.getFirst();
+        ScrubScan scan = scans.getFirst();
         while (scan.readMore(Long.MAX_VALUE)) {}
         digests.scrubber().read(SECOND_NANOS, scan, ScrubReads.Progress.OVER);
     }

@@ -9,7 +9,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.digest.ScrubScan;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class ScrubberTest {
     void waitsForItsTurnAndThenPassesItOn() {
         var state = new KeyValueMachine(new MemoryStore(), 0);
         state.apply(List.of(Entry.noOp(1, 1)));
-        Queue<DigestScan> asked = new ArrayDeque<>();
+        Queue<ScrubScan> asked = new ArrayDeque<>();
         DigestLimits limits = DigestLimits.defaults(ROW_BYTES);
         BudgetShare other = BudgetShare.of(1);
         var scrub =
@@ -55,7 +55,7 @@ class ScrubberTest {
     void pausesWhileTheDiskIsFull() {
         var state = new KeyValueMachine(new MemoryStore(), 0);
         state.apply(List.of(Entry.noOp(1, 1)));
-        Queue<DigestScan> asked = new ArrayDeque<>();
+        Queue<ScrubScan> asked = new ArrayDeque<>();
         DigestLimits limits = DigestLimits.defaults(ROW_BYTES);
         var scrub =
                 new Scrubber(
@@ -83,7 +83,7 @@ class ScrubberTest {
             var put = new Command.Put(1, Bytes.utf8("k" + i), Bytes.wrap(new byte[ROW_BYTES]));
             state.apply(List.of(Entry.command(1, i, CommandCodec.encode(put))));
         }
-        Queue<DigestScan> asked = new ArrayDeque<>();
+        Queue<ScrubScan> asked = new ArrayDeque<>();
         List<DigestEvent.Scrubbed> ended = new ArrayList<>();
         var aRowASecond = new DigestLimits(Long.MAX_VALUE, ROW_BYTES, 0);
         var scrub =
@@ -97,7 +97,7 @@ class ScrubberTest {
         for (long now = 0; ended.isEmpty(); now += TICK_NANOS) {
             scrub.tick(now);
             if (asked.isEmpty()) continue;
-            DigestScan scan = asked.poll();
+            ScrubScan scan = asked.poll();
             boolean hasMore = scan.readMore(1);
             scrub.read(now, scan, hasMore ? ScrubReads.Progress.MORE : ScrubReads.Progress.OVER);
         }

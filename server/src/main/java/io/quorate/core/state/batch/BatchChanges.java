@@ -1,6 +1,7 @@
 package io.quorate.core.state.batch;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.BatchCost;
@@ -80,7 +81,13 @@ public final class BatchChanges implements StateTable {
 
     /** A row's version, with its value. */
     Version version(VersionRow row) {
-        return row.version(store);
+        return row.version(this::lookUpValue);
+    }
+
+    /** Reads a large value from the store, and counts the lookup toward the batch's cost. */
+    public Optional<Bytes> lookUpValue(ColumnFamily family, Bytes key) {
+        cost.countWork(Limits.LARGE_VALUE_LOOKUP_BYTES);
+        return store.get(family, key);
     }
 
     /** The changed rows of LATEST (the table of current versions). */

@@ -27,7 +27,7 @@ public final class DigestCoverage {
     private static final String META_LETTERS = "mtecolksvgux";
 
     /** A key that sorts after every row. */
-    private static final Bytes AFTER_ALL = Bytes.wrap(HexFormat.of().parseHex("ff".repeat(64)));
+    static final Bytes AFTER_ALL = Bytes.wrap(HexFormat.of().parseHex("ff".repeat(64)));
 
     private DigestCoverage() {}
 

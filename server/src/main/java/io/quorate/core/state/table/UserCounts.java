@@ -23,7 +23,7 @@ public final class UserCounts {
     }
 
     boolean admits(long user, int more, int limit, ApplyRules rules) {
-        int reserve = rules == ApplyRules.OF_VERSION_9 ? Limits.RESERVE_FOR_OTHERS : 0;
+        int reserve = rules.include(ApplyRules.OF_VERSION_9) ? Limits.RESERVE_FOR_OTHERS : 0;
         return admits(total, of(user), more, limit, reserve);
     }
 
