@@ -255,7 +255,7 @@ public final class Router {
                 && !spec.is(MethodSpec.Trait.OF_ETCD)
                 && (group.calls().serves().getAsBoolean() || spec.is(MethodSpec.Trait.OF_MEMBER)))
             return Optional.empty();
-        return MethodSpecs.isOfGrpc(spec.method())
+        return nodeMethods.containsKey(spec.method().getFullMethodName())
                 ? Optional.empty()
                 : directory.get().replicasOf(id);
     }
@@ -285,7 +285,7 @@ public final class Router {
     <Q, A> ServerCallHandler<Q, A> handler(GroupId id, MethodDescriptor<Q, A> method) {
         String name = method.getFullMethodName();
         ServerMethodDefinition<?, ?> served =
-                MethodSpecs.isOfGrpc(method)
+                nodeMethods.containsKey(name)
                         ? nodeMethods.get(name)
                         : hosted(id).methods().get(name);
         if (served != null) return (ServerCallHandler<Q, A>) served.getServerCallHandler();

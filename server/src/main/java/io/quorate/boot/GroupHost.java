@@ -57,6 +57,9 @@ final class GroupHost {
     /** The replicas that no longer serve, but whose stores are still open. */
     private final Queue<HostedReplica> closing = new ConcurrentLinkedQueue<>();
 
+    /** The replicas that no longer serve, and stay open for a backup that reads their snapshot. */
+    private final Queue<HostedReplica> heldByBackups = new ConcurrentLinkedQueue<>();
+
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
@@ -134,7 +137,12 @@ final class GroupHost {
                 unregisterRetired(next.of(node.config().id()));
             }
             purgeRetired();
-            if (!closeUnregistered(RETRY_DELAY, Flush.FIRST) || !deleteEnded()) scheduleRetry();
+            var unused = heldByBackups.stream().filter(its -> !its.snapshots.isInUse()).toList();
+            heldByBackups.removeAll(unused);
+            closing.addAll(unused);
+            if (!closeUnregistered(RETRY_DELAY, Flush.FIRST)
+                    || !deleteEnded()
+                    || !heldByBackups.isEmpty()) scheduleRetry();
             releaseDescriptors();
             openNew();
             lastRefusal = "";
@@ -163,7 +171,7 @@ final class GroupHost {
             GroupId group = ended.id;
             if (!newest.isRetired(ended.log)) continue;
             replicas.remove(group);
-            closing.add(ended);
+            heldByBackups.add(ended);
             node.loop().run(ended::unregister);
             node.threads().awaitLoop();
             closedLogs.add(ended.log);
@@ -185,6 +193,7 @@ final class GroupHost {
     private boolean deleteEnded() throws IOException {
         boolean areAllGone = true;
         for (GroupId ended : replicas.stored().retiredOnDisk(dataDir(), node.config().id())) {
+            if (heldByBackups.stream().anyMatch(held -> held.log.equals(ended))) continue;
             try {
                 RosterFile.delete(dataDir(), ended);
             } catch (IOException refused) {
@@ -223,7 +232,7 @@ final class GroupHost {
      */
     private boolean reserveDescriptors(KeyspaceLocation location) {
         FileDescriptorBudget descriptors = node.budgets().descriptors();
-        int stores = replicas.all().size() + closing.size() + 1;
+        int stores = openStores() + 1;
         if (stores <= descriptors.storesOpenedMax()) {
             divideDescriptors(stores);
             if (node.servers().connections() <= descriptors.clientConnections(stores)) return true;
@@ -237,6 +246,10 @@ final class GroupHost {
                     descriptors.limit());
         }
         return false;
+    }
+
+    private int openStores() {
+        return replicas.all().size() + heldByBackups.size() + closing.size();
     }
 
     private void divideDescriptors(int stores) {
@@ -261,7 +274,7 @@ final class GroupHost {
     private void releaseDescriptors() {
         replicas.withoutDescriptors.retainAll(
                 roster().replicas().stream().map(its -> its.location().group()).toList());
-        divideDescriptors(replicas.all().size() + closing.size());
+        divideDescriptors(openStores());
     }
 
     private void host(Roster.Assignment assigned, GroupStorage.LogSource log)
@@ -303,6 +316,7 @@ final class GroupHost {
     /** Stops all replicas from starting new background tasks on the disk. */
     void stopWork() {
         replicas.all().forEach(replica -> replica.states.stop());
+        heldByBackups.forEach(replica -> replica.states.stop());
     }
 
     /**
@@ -312,6 +326,7 @@ final class GroupHost {
      */
     boolean close(Duration timeout, Flush flush) throws IOException {
         closing.addAll(replicas.all());
+        while (!heldByBackups.isEmpty()) closing.add(heldByBackups.remove());
         return closeAll(timeout, flush);
     }
 

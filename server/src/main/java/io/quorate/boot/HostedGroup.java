@@ -93,7 +93,6 @@ final class HostedGroup extends HostedReplica {
         this.liveBytes =
                 new LoopValue<>(node.threads().eventLoop(), () -> state.keyspaces().bytes());
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
-        var snapshots = new StateThreadSnapshots(states.work());
         Supplier<JournalStats> disk = () -> node.threads().journalWiring().stats(log);
         this.served =
                 new ServedGroup(

@@ -21,6 +21,7 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
 
     final StateThread states;
     final RocksStores stores;
+    final StateThreadSnapshots snapshots;
 
     HostedReplica(NodeContext node, GroupId id, GroupId log, GroupStorage<?> storage) {
         this.node = node;
@@ -30,6 +31,7 @@ abstract sealed class HostedReplica permits HostedGroup, HostedRing {
         this.states =
                 new StateThread(
                         storage.directories(), input -> node.loop().post(log, input), node.fatal());
+        this.snapshots = new StateThreadSnapshots(states.work());
     }
 
     /** Starts taking part in the group and serving clients. Call only on the event loop. */

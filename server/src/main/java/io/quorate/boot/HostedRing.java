@@ -95,7 +95,7 @@ final class HostedRing extends HostedReplica {
     void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().rings().register(id, node.peers().of(id), replica);
-        node.servers().serve(served, new StateThreadSnapshots(states.work()));
+        node.servers().serve(served, snapshots);
     }
 
     @Override

@@ -5,16 +5,36 @@ import io.quorate.core.Bytes;
 import io.quorate.replica.storage.StateWorker;
 
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Takes and reads snapshots for clients, on the group's background state thread. */
-record StateThreadSnapshots(StateWorker worker) implements SnapshotSource {
+/** Takes and reads snapshots for clients, on the group's background state thread. Thread-safe. */
+final class StateThreadSnapshots implements SnapshotSource {
+
+    private final StateWorker worker;
+
+    /** How many snapshots are being taken, or were taken and not released. */
+    private final AtomicInteger inUse = new AtomicInteger();
+
+    StateThreadSnapshots(StateWorker worker) {
+        this.worker = worker;
+    }
+
+    /** Whether a backup still needs the replica's files and its state thread. */
+    boolean isInUse() {
+        return inUse.get() > 0;
+    }
 
     @Override
     public void take(Consumer<Result> callback) {
+        inUse.incrementAndGet();
         worker.submit(
                 SnapshotSource::takeFrom,
-                result -> callback.accept(result.orElse(NotTaken.FAILED)));
+                result -> {
+                    Result taken = result.orElse(NotTaken.FAILED);
+                    if (!(taken instanceof Taken)) inUse.decrementAndGet();
+                    callback.accept(taken);
+                });
     }
 
     @Override
@@ -28,5 +48,6 @@ record StateThreadSnapshots(StateWorker worker) implements SnapshotSource {
     @Override
     public void release(Bytes snapshot) {
         worker.release(snapshot);
+        inUse.decrementAndGet();
     }
 }

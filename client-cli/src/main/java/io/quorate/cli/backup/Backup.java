@@ -335,6 +335,14 @@ final class Backup {
         return hasEnded(why) || why.reason() == Reason.CANCELLED;
     }
 
+    /** Whether another member may give the snapshot that one member has failed to give. */
+    static boolean mayWorkElsewhere(KvException why) {
+        return switch (why.reason()) {
+            case STATE_UNSOUND, NO_SPACE, NO_LEADER, SHUTTING_DOWN -> true;
+            default -> false;
+        };
+    }
+
     private static boolean hasEnded(KvException why) {
         return why.reason() == Reason.KEYSPACE_NOT_FOUND;
     }

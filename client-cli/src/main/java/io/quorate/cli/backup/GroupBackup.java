@@ -14,9 +14,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -27,9 +30,15 @@ import java.util.function.Predicate;
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
+     * The least speed at which a member is expected to hash and check its snapshot. The timeout of
+     * a snapshot grows by the time that this takes.
+     */
+    private static final long CHECKED_BYTES_PER_SECOND = 16 << 20;
+
+    /**
      * Takes a snapshot at a member that has applied the revision {@code acknowledged}, preferably
      * the leader. If there is no such member, uses a member that has applied at least one entry,
-     * preferably the first endpoint that answered.
+     * preferably the first endpoint that answered. A member whose snapshot fails is passed over.
      *
      * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
      *     confirmed one
@@ -37,16 +46,31 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
      * @throws IOException if no member that answers has applied any entry
      */
     HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
-        Predicate<MemberStatus> hasState = status -> status.appliedIndex() > 0;
+        Map<String, KvException> failures = new LinkedHashMap<>();
+        Predicate<MemberStatus> isUsable =
+                status ->
+                        status.appliedIndex() > 0 && !failures.containsKey(status.header().node());
         Predicate<MemberStatus> isCurrent =
                 status -> status.header().revision() >= acknowledged.getAsLong();
-        Optional<MemberStatus> complete =
-                acknowledged.isEmpty() ? Optional.empty() : find(hasState.and(isCurrent));
-        MemberStatus source =
-                complete.or(() -> Optional.of(asked).filter(hasState))
-                        .or(() -> find(hasState))
-                        .orElseThrow(this::onlyInTheLog);
-        long wanted = group.options().timeoutNanos() * atOnce;
+        while (true) {
+            Optional<MemberStatus> complete =
+                    acknowledged.isEmpty() ? Optional.empty() : find(isUsable.and(isCurrent));
+            Optional<MemberStatus> source =
+                    complete.or(() -> Optional.of(asked).filter(isUsable)).or(() -> find(isUsable));
+            if (source.isEmpty() && failures.isEmpty()) throw onlyInTheLog();
+            if (source.isEmpty()) throw failures.values().iterator().next();
+            try {
+                return take(source.get(), acknowledged, atOnce);
+            } catch (KvException failed) {
+                if (!Backup.mayWorkElsewhere(failed)) throw failed;
+                failures.put(source.get().header().node(), failed);
+            }
+        }
+    }
+
+    private HeldSnapshot take(MemberStatus source, OptionalLong acknowledged, int atOnce) {
+        long checking = TimeUnit.SECONDS.toNanos(source.storeBytes() / CHECKED_BYTES_PER_SECOND);
+        long wanted = (group.options().timeoutNanos() + checking) * atOnce;
         long nanos = Math.min(wanted, RequestOptions.TIMEOUT_MAX.toNanos());
         MemberSnapshots member =
                 group.with(group.options().withTimeout(Duration.ofNanos(nanos)))

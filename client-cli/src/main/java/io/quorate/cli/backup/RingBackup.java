@@ -14,6 +14,7 @@ import io.quorate.client.Token;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -60,23 +61,32 @@ final class RingBackup {
         Comparator<Row> bestFirst =
                 Comparator.comparing((Row one) -> one.status().isEmpty())
                         .thenComparing(one -> !ring.replicas().contains(one.id()));
-        List<MemberSnapshots> candidates =
-                members.stream()
-                        .sorted(bestFirst)
-                        .map(one -> one.through(group).snapshotsOf(one.address()))
-                        .toList();
+        List<MemberSnapshots> candidates = new ArrayList<>();
+        members.stream()
+                .sorted(bestFirst)
+                .forEach(one -> candidates.add(one.through(group).snapshotsOf(one.address())));
         Optional<Token> acknowledged = acknowledged(ring, members);
-        Optional<MemberSnapshots> complete =
-                acknowledged.flatMap(all -> replicaWith(all, candidates));
-        Optional<String> doubt =
-                complete.isPresent() ? Optional.empty() : Optional.of(doubt(acknowledged));
-        Optional<MemberSnapshots> member = complete.or(() -> replicaWith(Token.NONE, candidates));
-        if (member.isEmpty()) {
-            String where = "; it is on " + String.join(", ", ring.replicas());
-            throw new IOException("no replica of keyspace '" + keyspace + "' answers" + where);
+        Optional<KvException> firstFailure = Optional.empty();
+        while (true) {
+            Optional<MemberSnapshots> complete =
+                    acknowledged.flatMap(all -> replicaWith(all, candidates));
+            Optional<String> doubt =
+                    complete.isPresent() ? Optional.empty() : Optional.of(doubt(acknowledged));
+            Optional<MemberSnapshots> member =
+                    complete.or(() -> replicaWith(Token.NONE, candidates));
+            if (member.isEmpty()) break;
+            try {
+                return new HeldSnapshot(
+                        member.get(), Futures.await(member.get().takeWithChecksums()), doubt);
+            } catch (KvException failed) {
+                if (!Backup.mayWorkElsewhere(failed)) throw failed;
+                if (firstFailure.isEmpty()) firstFailure = Optional.of(failed);
+                candidates.remove(member.get());
+            }
         }
-        return new HeldSnapshot(
-                member.get(), Futures.await(member.get().takeWithChecksums()), doubt);
+        if (firstFailure.isPresent()) throw firstFailure.get();
+        String where = "; it is on " + String.join(", ", ring.replicas());
+        throw new IOException("no replica of keyspace '" + keyspace + "' answers" + where);
     }
 
     private String doubt(Optional<Token> acknowledged) {

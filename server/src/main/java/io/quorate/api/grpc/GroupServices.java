@@ -77,6 +77,7 @@ final class GroupServices {
             ServiceContext node,
             ForwardingChannels channels,
             WireEventCache events,
+            SnapshotReads backups,
             ServedGroup group) {
         this.node = node;
         this.context = contextOf(node, group);
@@ -88,6 +89,7 @@ final class GroupServices {
         description = new StatusBuilder(node.links(), context.headers(), group, local);
         var pipelines = new Pipelines(context, loop, node.memory());
         var maintenance = node.maintenance(this::withHeader, failures, group.snapshots(), () -> {});
+        backups.add(maintenance);
         var placement = new KeyspacePlacement(node, group, failures);
         var forwarder = new LeaderForwarder(channels, otherLeader, failures);
         var leases = new LeasesService(context, group.state());
@@ -152,7 +154,7 @@ final class GroupServices {
                 () -> {
                     forwarder.stop();
                     pipelines.stop();
-                    maintenance.stop();
+                    maintenance.retire();
                     leases.stop();
                     placement.ended();
                 };
@@ -165,7 +167,8 @@ final class GroupServices {
     }
 
     /** The services of a ring. Every member serves them, whether it is a replica or not. */
-    static GroupCalls ofRing(ServiceContext node, ServedRing ring, SnapshotSource snapshots) {
+    static GroupCalls ofRing(
+            ServiceContext node, SnapshotReads backups, ServedRing ring, SnapshotSource snapshots) {
         var headers =
                 new ResponseHeaders(
                         node.links().self(), ring.id(), node.localGroups()::directory, ring::epoch);
@@ -173,13 +176,14 @@ final class GroupServices {
         MaintenanceService.HeaderSource header =
                 (_, then) -> then.accept(headers.ofEpoch(ring.epoch()).build());
         var maintenance = node.maintenance(header, failures, snapshots, ring::checkGivesSnapshots);
+        backups.add(maintenance);
         var replies = new RingResponses(ring, headers, failures);
         List<ServerServiceDefinition> services =
                 List.of(
                         new RingKvService(replies, node.memory(), node.calls()).bindService(),
                         new RingKeyspaceService(ring, replies).bindService(),
                         MaintenanceGrpc.bindService(maintenance));
-        return new GroupCalls(services, Optional.empty(), () -> true, maintenance::stop);
+        return new GroupCalls(services, Optional.empty(), () -> true, maintenance::retire);
     }
 
     private static GroupContext contextOf(ServiceContext node, ServedGroup group) {

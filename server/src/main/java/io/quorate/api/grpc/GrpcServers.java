@@ -76,6 +76,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** This node's two gRPC servers, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
@@ -124,6 +125,7 @@ public final class GrpcServers {
     private final HealthStatusManager health = new HealthStatusManager();
     private final ServiceContext context;
     private final Router groups;
+    private final SnapshotReads backups = new SnapshotReads();
     private final PartitionRouter partitions;
     private final EtcdApi etcd;
     private final LocalClient localClient;
@@ -305,7 +307,7 @@ public final class GrpcServers {
                         local.standby()::isFar,
                         context.links().self().node(),
                         () -> local.directory().zones()),
-                nodeServices);
+                Stream.concat(nodeServices.stream(), Stream.of(backups.bind())).toList());
     }
 
     private HeaderChecks newHeaderChecks(GrpcErrors errors) {
@@ -393,7 +395,7 @@ public final class GrpcServers {
     public void serve(ServedGroup group) {
         context.access().add(group.id(), group.state());
         if (group.id().isFirst()) context.access().follow(group.engineView());
-        var services = new GroupServices(context, channels, events, group);
+        var services = new GroupServices(context, channels, events, backups, group);
         if (services.root.isPresent()) root = services.root;
         groups.add(group.id(), services.calls);
         if (group.id().isFirst()) etcd.serveFirst(services.forEtcd(group), services.membership());
@@ -402,7 +404,7 @@ public final class GrpcServers {
 
     /** Starts serving a ring. Call on the event loop. */
     public void serve(ServedRing ring, SnapshotSource snapshots) {
-        groups.add(ring.id(), GroupServices.ofRing(context, ring, snapshots));
+        groups.add(ring.id(), GroupServices.ofRing(context, backups, ring, snapshots));
     }
 
     /** Stops serving a group that was deleted or has moved. Call on the event loop. */
@@ -473,6 +475,7 @@ public final class GrpcServers {
         peers.shutdown();
         gateway.stop();
         loop.execute(groups::stop);
+        loop.execute(backups::stop);
         loop.execute(multiplexer::stop);
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.api.grpc;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
@@ -32,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -63,8 +64,22 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     /** The interval between retries of snapshot reads that wait for the rate limiter. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** A snapshot and how many clients hold it. New clients share it until the state changes. */
-    private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {}
+    /**
+     * A snapshot and how many clients hold it. New clients share it until the state changes.
+     *
+     * @param header the header of all responses about the snapshot, since the replica may be gone
+     */
+    private record HeldSnapshot(
+            Manifest manifest, ResponseHeader header, int holders, long usedNanos) {
+
+        HeldSnapshot usedAt(long nowNanos) {
+            return new HeldSnapshot(manifest, header, holders, nowNanos);
+        }
+
+        HeldSnapshot withoutOneHolder() {
+            return new HeldSnapshot(manifest, header, holders - 1, usedNanos);
+        }
+    }
 
     /** Supplies the header for a response, or fails the call. */
     interface HeaderSource {
@@ -72,7 +87,9 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     }
 
     private record PendingRead(
-            ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {}
+            ReadSnapshotRequest request,
+            ResponseHeader header,
+            StreamObserver<ReadSnapshotResponse> responses) {}
 
     private final EventLoop loop;
     private final HeaderSource headerSource;
@@ -85,7 +102,7 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private final Map<Bytes, HeldSnapshot> held = new LinkedHashMap<>();
 
     /**
-     * The calls that wait for the disk thread. That thread drops its work when the group stops, so
+     * The calls that wait for the disk thread. That thread drops its work when the node stops, so
      * {@link #stop} must fail these calls.
      */
     private final Set<StreamObserver<?>> awaitingDisk = new LinkedHashSet<>();
@@ -93,6 +110,7 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private final Future<?> expiryTimer;
     private int pendingTakes;
     private boolean isServeScheduled;
+    private boolean isRetired;
     private boolean isStopped;
 
     /**
@@ -120,6 +138,24 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         expiryTimer =
                 loop.scheduleAtFixedRate(
                         this::releaseExpired, period, period, TimeUnit.NANOSECONDS);
+    }
+
+    /** Stops once no client holds a snapshot, because the replica was deleted or has moved. */
+    void retire() {
+        isRetired = true;
+        stopIfUnused();
+    }
+
+    private void stopIfUnused() {
+        if (isRetired && held.isEmpty() && pendingTakes == 0) stop();
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    boolean holds(ByteString snapshot) {
+        return held.containsKey(Payloads.fromWire(snapshot));
     }
 
     /** Refuses the waiting calls, and all later calls that need the disk. */
@@ -157,26 +193,44 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     public void takeSnapshot(
             TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> responses) {
         requireServing.run();
+        headerSource.then(responses, header -> take(request, header, responses));
+    }
+
+    private void take(
+            TakeSnapshotRequest request,
+            ResponseHeader header,
+            StreamObserver<TakeSnapshotResponse> responses) {
         releaseExpired();
         int holders = held.values().stream().mapToInt(HeldSnapshot::holders).sum();
-        if (holders + pendingTakes >= HELD_MAX)
-            throw failures.of(new Failure.Overloaded("snapshots"));
+        if (holders + pendingTakes >= HELD_MAX) {
+            Responses.fail(responses, failures.of(new Failure.Overloaded("snapshots")));
+            return;
+        }
         pendingTakes++;
-        submitToDisk(
-                responses,
-                () -> source.take(taken -> loop.execute(() -> taken(request, taken, responses))));
+        Consumer<SnapshotSource.Result> then =
+                result -> loop.execute(() -> taken(request, header, result, responses));
+        submitToDisk(responses, () -> source.take(then));
     }
 
     private void taken(
             TakeSnapshotRequest request,
+            ResponseHeader header,
             SnapshotSource.Result result,
             StreamObserver<TakeSnapshotResponse> responses) {
         pendingTakes--;
         if (!awaitingDisk.remove(responses)) return;
         switch (result) {
-            case SnapshotSource.Taken taken -> hold(request, taken, responses);
+            case SnapshotSource.Taken taken -> hold(request, header, taken, responses);
+            case SnapshotSource.Damaged(String why) ->
+                    Responses.fail(
+                            responses,
+                            ApiError.STATE_UNSOUND.notDone(
+                                    "this member's data is damaged, so its snapshot"
+                                            + " could not be restored: "
+                                            + why));
             case SnapshotSource.NotTaken why -> Responses.fail(responses, refusal(why));
         }
+        stopIfUnused();
     }
 
     private StatusRuntimeException refusal(SnapshotSource.NotTaken why) {
@@ -193,6 +247,7 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
 
     private void hold(
             TakeSnapshotRequest request,
+            ResponseHeader ofReplica,
             SnapshotSource.Taken taken,
             StreamObserver<TakeSnapshotResponse> responses) {
         Manifest manifest = taken.manifest();
@@ -208,7 +263,8 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
 
         HeldSnapshot same = held.get(manifest.id());
         int holders = same == null ? 1 : same.holders() + 1;
-        held.put(manifest.id(), new HeldSnapshot(manifest, holders, clock.getAsLong()));
+        ResponseHeader header = ofReplica.toBuilder().setRevision(manifest.revision()).build();
+        held.put(manifest.id(), new HeldSnapshot(manifest, header, holders, clock.getAsLong()));
         var response =
                 TakeSnapshotResponse.newBuilder()
                         .addAllOtherGroups(others)
@@ -217,15 +273,7 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         taken.contents()
                 .txnChecksums()
                 .forEach((id, sum) -> response.putTxnChecksums(id.value(), sum));
-        respond(
-                responses,
-                header ->
-                        response.setHeader(header.toBuilder().setRevision(manifest.revision()))
-                                .build());
-    }
-
-    private <T> void respond(StreamObserver<T> call, Function<ResponseHeader, T> response) {
-        headerSource.then(call, header -> Responses.send(call, response.apply(header)));
+        Responses.send(responses, response.setHeader(header).build());
     }
 
     private static KeyspaceRoute route(KeyspaceLocation home) {
@@ -244,10 +292,10 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         if (of == null)
             throw GrpcErrors.invalid("this member does not have that snapshot, or has released it");
         check(request, of.manifest());
-        held.put(snapshot, new HeldSnapshot(of.manifest(), of.holders(), clock.getAsLong()));
+        held.put(snapshot, of.usedAt(clock.getAsLong()));
         if (waiting.size() >= WAITING_MAX)
             throw failures.of(new Failure.Overloaded("snapshot reads"));
-        waiting.add(new PendingRead(request, responses));
+        waiting.add(new PendingRead(request, of.header(), responses));
         serve();
     }
 
@@ -258,7 +306,7 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
             PendingRead next = waiting.poll();
             if (Responses.isCancelled(next.responses())) continue;
             rate.spend(next.request().getLength());
-            submitToDisk(next.responses(), () -> read(next.request(), next.responses()));
+            submitToDisk(next.responses(), () -> read(next));
         }
         if (waiting.isEmpty() || isServeScheduled) return;
         isServeScheduled = true;
@@ -270,13 +318,14 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         serve();
     }
 
-    private void read(ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {
+    private void read(PendingRead read) {
+        ReadSnapshotRequest request = read.request();
         source.read(
                 Payloads.fromWire(request.getSnapshot()),
                 request.getFile(),
                 request.getOffset(),
                 request.getLength(),
-                content -> loop.execute(() -> read(content, responses)));
+                content -> loop.execute(() -> respond(read, content)));
     }
 
     private static void check(ReadSnapshotRequest request, Manifest manifest) {
@@ -290,7 +339,8 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
             throw GrpcErrors.invalid("the read goes beyond the end of the file");
     }
 
-    private void read(Optional<Bytes> content, StreamObserver<ReadSnapshotResponse> responses) {
+    private void respond(PendingRead read, Optional<Bytes> content) {
+        StreamObserver<ReadSnapshotResponse> responses = read.responses();
         if (!awaitingDisk.remove(responses)) return;
         if (content.isEmpty()) {
             String why = "this member can no longer read the snapshot: take another one";
@@ -298,23 +348,29 @@ final class MaintenanceService implements MaintenanceGrpc.AsyncService {
             return;
         }
         var response = ReadSnapshotResponse.newBuilder().setContent(Payloads.toWire(content.get()));
-        respond(responses, header -> response.setHeader(header).build());
+        Responses.send(responses, response.setHeader(read.header()).build());
     }
 
     @Override
     public void releaseSnapshot(
             ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> responses) {
-        release(Payloads.fromWire(request.getSnapshot()));
-        respond(
-                responses,
-                header -> ReleaseSnapshotResponse.newBuilder().setHeader(header).build());
+        Bytes snapshot = Payloads.fromWire(request.getSnapshot());
+        Consumer<ResponseHeader> respond =
+                header ->
+                        Responses.send(
+                                responses,
+                                ReleaseSnapshotResponse.newBuilder().setHeader(header).build());
+        HeldSnapshot of = held.get(snapshot);
+        release(snapshot);
+        if (of == null) headerSource.then(responses, respond);
+        else respond.accept(of.header());
     }
 
     private void release(Bytes snapshot) {
         HeldSnapshot of = held.remove(snapshot);
         if (of == null) return;
         source.release(snapshot);
-        if (of.holders() == 1) return;
-        held.put(snapshot, new HeldSnapshot(of.manifest(), of.holders() - 1, of.usedNanos()));
+        if (of.holders() > 1) held.put(snapshot, of.withoutOneHolder());
+        stopIfUnused();
     }
 }

@@ -16,6 +16,9 @@ public interface SnapshotSource {
 
     record Taken(Manifest manifest, SnapshotContents contents) implements Result {}
 
+    /** The snapshot failed the check that a restore makes, and was deleted. */
+    record Damaged(String why) implements Result {}
+
     enum NotTaken implements Result {
         /** The member has applied no entry. */
         NO_STATE,
@@ -24,11 +27,17 @@ public interface SnapshotSource {
         FAILED
     }
 
-    /** Takes a snapshot of the live state, on the thread that owns the state directories. */
+    /**
+     * Takes and checks a snapshot of the live state, on the thread that owns the state directories.
+     */
     static Result takeFrom(StateDirectories shelf) throws IOException {
         Optional<Manifest> manifest = shelf.takeSnapshot();
-        if (manifest.isPresent())
-            return new Taken(manifest.get(), shelf.contentsOf(manifest.get()));
+        if (manifest.isPresent()) {
+            Optional<String> why = shelf.releaseIfCorrupt(manifest.get());
+            return why.isPresent()
+                    ? new Damaged(why.get())
+                    : new Taken(manifest.get(), shelf.contentsOf(manifest.get()));
+        }
         boolean isEmpty = shelf.flush() && shelf.durableApplied().index() == 0;
         return isEmpty ? NotTaken.NO_STATE : NotTaken.NO_SPACE;
     }

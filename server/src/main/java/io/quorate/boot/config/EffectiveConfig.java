@@ -73,6 +73,7 @@ final class EffectiveConfig {
             case JOIN -> cluster.join();
             case RESTORE_FROM -> cluster.restoreFrom();
             case REVISION_FLOOR -> Optional.of(cluster.revisionFloor()).filter(floor -> floor > 0);
+            case RESTORE_WITHOUT_HISTORY -> cluster.restoreWithoutHistory();
             case NEW_CLUSTER_WAIT -> cluster.newClusterWait();
             case CLUSTER_NAME -> cluster.name();
             case CLIENT_LISTEN -> addresses.clientListen();

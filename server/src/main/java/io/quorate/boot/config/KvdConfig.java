@@ -67,6 +67,7 @@ public record KvdConfig(
      * @param restoreFrom the saved snapshot with which all first members begin at their first
      *     start; empty if there is none, or if the node has already begun
      * @param revisionFloor the restored keyspaces begin above this revision; 0 if none is given
+     * @param restoreWithoutHistory the keyspaces whose history that restore leaves out
      * @param newClusterWait how long a member with a new data directory waits for silent members
      * @param repairAfter how long a member must be silent until its replicas are made again
      */
@@ -78,6 +79,7 @@ public record KvdConfig(
             List<Address> join,
             Optional<Path> restoreFrom,
             long revisionFloor,
+            SortedSet<String> restoreWithoutHistory,
             Duration newClusterWait,
             Duration repairAfter) {
 
@@ -90,6 +92,7 @@ public record KvdConfig(
                     join,
                     restoreFrom,
                     revisionFloor,
+                    restoreWithoutHistory,
                     newClusterWait,
                     repairAfter);
         }

@@ -80,6 +80,12 @@ enum Setting {
             "With --restore-from: begin every keyspace above this revision. Give the highest"
                     + " that clients have seen, if the backup was restored before. Give every"
                     + " member the same."),
+    RESTORE_WITHOUT_HISTORY(
+            Group.CLUSTER,
+            "KEYSPACES",
+            "Restore only the current keys of these keyspaces, separated by commas, because their"
+                    + " old revisions are damaged in the backup. `default` stands for all keyspaces"
+                    + " of group 1. Give every member the same names."),
     NEW_CLUSTER_WAIT(
             Group.CLUSTER,
             "DURATION",

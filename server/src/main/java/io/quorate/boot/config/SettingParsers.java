@@ -122,6 +122,16 @@ final class SettingParsers {
         return Collections.unmodifiableSortedSet(ids);
     }
 
+    static SortedSet<String> keyspaces(String text) throws InvalidSettingException {
+        var names = new TreeSet<String>();
+        for (String each : text.split(",", -1)) {
+            if (Keyspaces.whyInvalidName(each.strip()).isPresent())
+                throw invalid(each.strip(), "is no name of a keyspace");
+            names.add(each.strip());
+        }
+        return Collections.unmodifiableSortedSet(names);
+    }
+
     static SortedMap<NodeId, Address> members(String text) throws InvalidSettingException {
         SortedMap<NodeId, Address> members = new TreeMap<>();
         Map<String, NodeId> owners = new TreeMap<>();

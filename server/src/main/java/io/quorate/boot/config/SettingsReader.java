@@ -97,6 +97,11 @@ final class SettingsReader {
         var floor = read(Setting.REVISION_FLOOR, SettingParsers.upTo(Limits.REVISION_FLOOR_MAX));
         if (floor.isPresent() && !given.containsKey(Setting.RESTORE_FROM))
             addProblem(Setting.REVISION_FLOOR, "it has no effect without --restore-from");
+        var withoutHistory =
+                read(Setting.RESTORE_WITHOUT_HISTORY, SettingParsers::keyspaces)
+                        .orElse(new TreeSet<>());
+        if (!withoutHistory.isEmpty() && !given.containsKey(Setting.RESTORE_FROM))
+            addProblem(Setting.RESTORE_WITHOUT_HISTORY, "it has no effect without --restore-from");
         var moved = read(Setting.MOVED_TO, SettingParsers::members).orElse(new TreeMap<>());
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
@@ -118,6 +123,7 @@ final class SettingsReader {
                         join.orElse(List.of()),
                         restoreFrom,
                         floor.orElse(0L),
+                        withoutHistory,
                         wait,
                         repairAfter);
         var consensus = new KvdConfig.Consensus(engine, election.get(), hasLease, heartbeat.get());

@@ -2,6 +2,8 @@ package io.quorate.boot.recovery;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.replica.journal.DiskFile;
+import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotFile;
@@ -11,6 +13,7 @@ import io.quorate.wire.BackupFrame;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,12 +28,35 @@ import java.util.Optional;
 final class BackupReader implements AutoCloseable {
 
     /** The file is missing, corrupt or not a snapshot. The message is one line for operators. */
-    static final class InvalidBackupException extends IOException {
+    static class InvalidBackupException extends IOException {
 
         private static final long serialVersionUID = 1L;
 
         private InvalidBackupException(Path file, String why) {
-            super("the snapshot " + file + " cannot be restored: " + why);
+            this("the snapshot " + file + " cannot be restored: " + why);
+        }
+
+        private InvalidBackupException(String message) {
+            super(message);
+        }
+    }
+
+    /** A group's files or rows are damaged, which may concern only its history. */
+    static final class DamagedPartException extends InvalidBackupException {
+        private static final long serialVersionUID = 1L;
+
+        private DamagedPartException(String message) {
+            super(message);
+        }
+
+        /** The same error, with the flag that restores a keyspace without its history. */
+        DamagedPartException namingWayOut(String keyspace) {
+            return new DamagedPartException(
+                    getMessage()
+                            + ". Restore another backup. If only old revisions are damaged,"
+                            + " --restore-without-history "
+                            + keyspace
+                            + " at every member restores this one");
         }
     }
 
@@ -168,13 +194,41 @@ final class BackupReader implements AutoCloseable {
         directories.begin(manifest);
         for (int i = 0; i < manifest.files().size(); i++) {
             SnapshotFile next = manifest.files().get(i);
-            if (!copy(directories, name, i, next)) throw frame.damaged(next.name());
+            if (!copy(directories, name, i, next))
+                throw new DamagedPartException(frame.damaged(next.name()).getMessage());
         }
 
         Optional<String> why = directories.finish(name);
-        if (why.isPresent()) throw new InvalidBackupException(file, why.get());
+        if (why.isPresent())
+            throw new DamagedPartException(
+                    new InvalidBackupException(file, why.get()).getMessage());
         directories.install(name);
         directories.retire();
+    }
+
+    /**
+     * Like {@link #installPart} for a new state, but leaves the history out, which may be damaged.
+     */
+    void installPartWithoutHistory(StateDirectories directories, Manifest manifest)
+            throws IOException {
+        Optional<String> why = directories.fillWithoutHistory(manifest, this::copy);
+        if (why.isPresent()) throw new InvalidBackupException(file, why.get());
+    }
+
+    private void copy(SnapshotFile next, DiskFile to, boolean mustBeIntact) throws IOException {
+        var hash = new ContentHash();
+        for (long at = 0; at < next.bytes(); at += CHUNK_BYTES) {
+            byte[] chunk = readChunk(next, at);
+            hash.add(Bytes.wrap(chunk));
+            to.write(at, ByteBuffer.wrap(chunk));
+        }
+        if (mustBeIntact && !hash.finish().equals(next.hash())) throw frame.damaged(next.name());
+    }
+
+    private byte[] readChunk(SnapshotFile of, long offset) throws IOException {
+        byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, of.bytes() - offset)];
+        frame.readContent(chunk, chunk.length);
+        return chunk;
     }
 
     /** Reads past the backup's current section, which is for other nodes. */
@@ -185,10 +239,9 @@ final class BackupReader implements AutoCloseable {
     private boolean copy(StateDirectories directories, Bytes name, int index, SnapshotFile next)
             throws IOException {
         for (long at = 0; at < next.bytes(); at += CHUNK_BYTES) {
-            int length = (int) Math.min(CHUNK_BYTES, next.bytes() - at);
-            byte[] chunk = new byte[length];
-            frame.readContent(chunk, length);
-            if (directories.write(name, index, at, Bytes.wrap(chunk)) != at + length) return false;
+            byte[] chunk = readChunk(next, at);
+            if (directories.write(name, index, at, Bytes.wrap(chunk)) != at + chunk.length)
+                return false;
         }
         return true;
     }

@@ -13,6 +13,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.Roster;
@@ -46,6 +47,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
@@ -85,6 +87,9 @@ final class BackupRestorer {
     /** Each group's new revision is above this: the operator's floor, and the backup's own mark. */
     private long floor;
 
+    /** The keyspaces whose history is left out. The default keyspace stands for all of group 1. */
+    private final SortedSet<String> withoutHistory;
+
     /** The last entry of each restored state. The group's new log begins after it. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
@@ -103,8 +108,10 @@ final class BackupRestorer {
             BackupReader backup,
             long clusterId,
             long floor,
+            SortedSet<String> withoutHistory,
             StateOpener stateOpener) {
         this.floor = floor;
+        this.withoutHistory = withoutHistory;
         this.founders = founders;
         this.self = self;
         this.backup = backup;
@@ -121,7 +128,7 @@ final class BackupRestorer {
      */
     static void run(KvdConfig config, Path file) throws StartupException {
         try (BackupReader backup = BackupReader.open(file)) {
-            Bytes restoreId = restoreId(backup.name(), config.cluster().revisionFloor());
+            Bytes restoreId = restoreId(backup.name(), config.cluster());
             long clusterId = clusterId(config.cluster().id(), restoreId);
             DataDirectory.createWithContent(
                     config.node().dataDir(),
@@ -140,13 +147,17 @@ final class BackupRestorer {
     /**
      * Identifies a restored cluster's initial state: a hash of the snapshot and this release's
      * restore rules. If two releases restore the same file differently, their nodes get different
-     * ids and refuse to form a cluster. So do nodes with different floors.
+     * ids and refuse to form a cluster. So do nodes whose flags for the restore differ.
      */
-    private static Bytes restoreId(Bytes snapshot, long floor) {
+    private static Bytes restoreId(Bytes snapshot, KvdConfig.Cluster flags) {
         Bytes id = ContentHash.of(RESTORE_SEMANTICS, snapshot);
-        return floor == 0
-                ? id
-                : ContentHash.of(id, new RowWriter(Long.BYTES).fixedLong(floor).done());
+        if (flags.revisionFloor() != 0)
+            id =
+                    ContentHash.of(
+                            id, new RowWriter(Long.BYTES).fixedLong(flags.revisionFloor()).done());
+        for (String keyspace : flags.restoreWithoutHistory())
+            id = ContentHash.of(id, Bytes.utf8(keyspace));
+        return id;
     }
 
     /**
@@ -177,6 +188,7 @@ final class BackupRestorer {
                         backup,
                         clusterId,
                         config.cluster().revisionFloor(),
+                        config.cluster().restoreWithoutHistory(),
                         stateOpener);
         RosterFile roster = restorer.restoreStates();
         if (!roster.directory().locations().isEmpty()) roster.write(dataDir);
@@ -186,10 +198,13 @@ final class BackupRestorer {
     /** Restores this node's groups and rings. Returns the roster file, which lists them. */
     RosterFile restoreStates() throws IOException {
         try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
-            KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
+            KeyValueMachine first =
+                    restoreState(
+                            GroupId.FIRST, Keyspaces.DEFAULT_NAME, backup.first(), directories);
             List<KeyspaceLocation> locations = first.directory().locations();
             backup.requireAllGroups(locations);
             requireRoom(first.directory());
+            requireHistories(first.directory());
             backup.requireContent(
                     locations.stream().filter(its -> its.replicaOn(self).isPresent()).toList());
             for (KeyspaceLocation location : locations) {
@@ -221,7 +236,24 @@ final class BackupRestorer {
         }
     }
 
+    private void requireHistories(Directory directory) throws IOException {
+        for (String name : withoutHistory) {
+            if (name.equals(Keyspaces.DEFAULT_NAME)
+                    || directory.named(name).filter(its -> its.ring().isEmpty()).isPresent())
+                continue;
+            throw new IOException(
+                    "--restore-without-history names '"
+                            + name
+                            + "', which has no group of its own in the backup:"
+                            + " 'default' stands for all keyspaces of group 1");
+        }
+    }
+
     private void warnOperator(KeyValueMachine first) {
+        if (!withoutHistory.isEmpty())
+            LOG.warn(
+                    "restored {} without history: no earlier revision can be read or watched",
+                    String.join(", ", withoutHistory));
         var torn = new StringJoiner(", ");
         for (GroupId group : SnapshotContents.torn(saved)) {
             var name = first.directory().find(group).map(its -> its.keyspace().name());
@@ -244,7 +276,9 @@ final class BackupRestorer {
     private void restore(KeyspaceLocation location, Manifest part) throws IOException {
         GroupId group = location.group();
         try (StateDirectories directories = stateOpener.open(group, StateKind.KEY_VALUE)) {
-            bases.put(group, restoreState(group, part, directories).applied());
+            bases.put(
+                    group,
+                    restoreState(group, location.keyspace().name(), part, directories).applied());
         }
     }
 
@@ -273,9 +307,16 @@ final class BackupRestorer {
     }
 
     /** Restores a group from its part of the backup, in a new epoch and without the old members. */
-    private KeyValueMachine restoreState(GroupId group, Manifest part, StateDirectories directories)
+    private KeyValueMachine restoreState(
+            GroupId group, String keyspace, Manifest part, StateDirectories directories)
             throws IOException {
-        backup.installPart(directories, part);
+        try {
+            if (withoutHistory.contains(keyspace))
+                backup.installPartWithoutHistory(directories, part);
+            else backup.installPart(directories, part);
+        } catch (BackupReader.DamagedPartException damaged) {
+            throw damaged.namingWayOut(keyspace);
+        }
         var state = new KeyValueMachine(directories.live(), 0);
         saved.put(group, SnapshotContents.of(state));
         floor = Math.max(floor, state.revisionMark());

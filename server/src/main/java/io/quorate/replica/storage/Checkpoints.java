@@ -77,6 +77,19 @@ final class Checkpoints {
         return Optional.of(manifest);
     }
 
+    /**
+     * Checks a snapshot as its receiver would, and returns what is wrong with it. The snapshot
+     * shares the files of {@code live}, which is therefore told of their damage.
+     */
+    Optional<String> whyCorrupt(Manifest snapshot, Store live) throws IOException {
+        try (Store copy = stores.openReadOnly(taken.get(snapshot.id()).directory())) {
+            Optional<String> why =
+                    stores.whyCorrupt(copy).or(() -> kind.whyCorrupt(copy, snapshot));
+            copy.damage().ifPresent(live::markDamaged);
+            return why;
+        }
+    }
+
     SnapshotContents contentsOf(Bytes snapshot) {
         return taken.get(snapshot).contents();
     }

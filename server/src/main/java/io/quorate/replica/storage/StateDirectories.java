@@ -4,12 +4,15 @@ import io.quorate.core.Bytes;
 import io.quorate.core.CloseGuard;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.state.LiveRowCopy;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.journal.Disk;
+import io.quorate.replica.journal.DiskFile;
 import io.quorate.replica.journal.DiskFullException;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.SnapshotFile;
 
 import java.io.IOException;
 import java.util.List;
@@ -180,6 +183,21 @@ public final class StateDirectories implements AutoCloseable {
         return checkpoints.contentsOf(snapshot.id());
     }
 
+    /**
+     * Reads all of a snapshot that this node took, as a restore would. Releases the snapshot unless
+     * it is intact, and returns what is wrong with it.
+     */
+    public Optional<String> releaseIfCorrupt(Manifest snapshot) throws IOException {
+        boolean isIntact = false;
+        try {
+            Optional<String> why = checkpoints.whyCorrupt(snapshot, live);
+            isIntact = why.isEmpty();
+            return why;
+        } finally {
+            if (!isIntact) release(snapshot.id());
+        }
+    }
+
     /** Releases a snapshot that this node took, once it is no longer needed. */
     public void release(Bytes snapshot) throws IOException {
         checkpoints.release(snapshot);
@@ -264,6 +282,43 @@ public final class StateDirectories implements AutoCloseable {
         incoming = Optional.empty();
         finished = Optional.empty();
         return store;
+    }
+
+    /**
+     * Writes one file of a snapshot. It throws if that file is one that must be intact, and is not.
+     */
+    public interface FileSource {
+        void writeTo(SnapshotFile file, DiskFile to, boolean mustBeIntact) throws IOException;
+    }
+
+    /**
+     * Fills the live state, which must be new, with a snapshot's rows but not its history. The
+     * store's own checksums and the digest protect the rows that are read, so a file of rows may be
+     * damaged elsewhere. Returns what is wrong with those rows.
+     */
+    public Optional<String> fillWithoutHistory(Manifest manifest, FileSource source)
+            throws IOException {
+        String scratch = StateNames.checkpoint(0);
+        try {
+            for (SnapshotFile file : manifest.files()) {
+                try (DiskFile to = disk.directory(scratch).create(file.name(), 0)) {
+                    source.writeTo(file, to, !stores.isImmutable(file.name()));
+                }
+            }
+            try (Store saved = stores.openReadOnly(scratch)) {
+                if (!LiveRowCopy.copy(saved, live))
+                    return Optional.of("this node could not write it");
+            }
+        } catch (StoreDamagedException damaged) {
+            return Optional.of(damaged.getMessage());
+        } finally {
+            disk.deleteDirectory(scratch);
+        }
+        String marker = StateNames.installed(manifest.applied().index());
+        Disk directory = disk.directory(StateNames.state(liveNumber));
+        directory.create(marker, 0).close();
+        directory.syncDirectory();
+        return kind.whyCorrupt(live, manifest);
     }
 
     /** Closes and deletes the state that was replaced. */

@@ -1,6 +1,7 @@
 package io.quorate.api.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
@@ -24,6 +25,9 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreBatch;
 import io.quorate.peer.TestNodeInfo;
 import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.ReplicaInput;
@@ -197,7 +201,7 @@ final class MaintenanceServiceTest {
     }
 
     @Test
-    void noCallWaitsForTheDiskOfAGroupThatHasEnded() throws Exception {
+    void noCallWaitsForTheDiskOfANodeThatStops() throws Exception {
         Manifest manifest = take();
         source.hasStopped = true;
         List<Asked<?>> calls = new ArrayList<>(readsOf(manifest, 2));
@@ -206,6 +210,28 @@ final class MaintenanceServiceTest {
         calls.addAll(readsOf(manifest, 1));
         goOn(2_000);
         for (Asked<?> call : calls) assertEquals(Status.Code.UNAVAILABLE, call.failure());
+    }
+
+    @Test
+    void aReplicaThatHasMovedServesItsSnapshotUntilItIsReleased() throws Exception {
+        Manifest manifest = take();
+        service.retire();
+        assertTrue(read(manifest, largest(manifest), 0, 1).failure.isEmpty());
+        assertFalse(service.isStopped());
+        release(manifest);
+        assertTrue(service.isStopped());
+    }
+
+    @Test
+    void aSnapshotThatNoRestoreWouldTakeIsRefused() {
+        StoreBatch rot = shelf.live().batch();
+        rot.delete(ColumnFamily.LATEST, RowLayout.latest(Keyspaces.DEFAULT, Bytes.utf8("key-1")));
+        assertTrue(shelf.live().write(rot));
+        // More attempts than snapshots may be held: a refused one is released.
+        for (int i = 0; i < 3; i++) {
+            String why = takeSnapshot().failure.orElseThrow().getDescription();
+            assertTrue(why.contains("could not be restored: its rows have the digest"), why);
+        }
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -133,6 +134,7 @@ public final class BackupFiles {
                             backup,
                             clusterId,
                             0,
+                            Collections.emptySortedSet(),
                             (group, kind) ->
                                     StateDirectories.open(
                                             states.apply(group), states.apply(group), kind));

@@ -1,7 +1,6 @@
 package io.quorate.deploy.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
@@ -20,6 +19,7 @@ import io.quorate.deploy.harness.ProgramResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -78,27 +78,33 @@ class GroupBackupIT {
 
     @Test
     @Timeout(240)
-    void aKeyspaceThatIsDeletedWhileItsSnapshotWaitsIsLeftOut() {
-        try (var cluster = LocalCluster.started("groups-deleted", 1);
+    void aBackupOutlastsTheMoveAndTheDeletionOfItsReplicas() {
+        try (var cluster = LocalCluster.started("groups-moved", 2);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             GroupKeyspaces.create(client, "deleted");
+            cluster.kvctl(0, "keyspace", "create", "moved", "--group", "new", "--copies", "1");
+            client.keyspace("moved").put(KEY, KEY);
             var noise = new byte[1 << 20];
             new SplittableRandom(1).nextBytes(noise);
             for (int i = 0; i < 3; i++) client.put(Bytes.utf8("k" + i), Bytes.wrap(noise));
-            Runnable delete =
+            KvdNode from =
+                    cluster.node(
+                            client.placement().status().groups().getFirst().replicas().getFirst());
+            Runnable moveAndDelete =
                     () -> {
                         cluster.kvctl(0, "keyspace", "delete", "deleted");
-                        Eventually.holds(
-                                () ->
-                                        assertEquals(
-                                                1,
-                                                cluster.node("n1").metric("quorate_groups_held")));
+                        cluster.kvctl(0, "member", "drain", from.id());
+                        Eventually.holds(() -> assertEquals(1, from.metric("quorate_groups_held")));
                     };
 
             ProgramResult saved =
-                    InProcessKvctl.kvctl(cluster.endpoints(), delete, "snapshot", "save", "-")
+                    InProcessKvctl.kvctl(
+                                    cluster.endpoints(), moveAndDelete, "snapshot", "save", "-")
                             .expect(0);
-            assertFalse(saved.err().contains("group 2: revision"), saved::err);
+            assertTrue(saved.err().contains("group 2: revision 0"), saved::err);
+            assertTrue(saved.err().contains("group 3: revision 1"), saved::err);
+            File groups = from.dataDir().resolve("groups").toFile();
+            Eventually.holds(() -> assertEquals(List.of(), List.of(groups.list())));
         }
     }
 

@@ -52,6 +52,11 @@ public final class CompactionTable implements StateTable {
         pendingMarks = marks;
     }
 
+    /** Sets the floor of a state that was copied without its history. */
+    public static void compactAll(StoreBatch batch, long floor) {
+        batch.put(ColumnFamily.META, FLOOR_KEY, RowLayout.eightBytes(floor));
+    }
+
     /** The first revision that can be read; 0 if history was never compacted. */
     public long revision() {
         return floor;
