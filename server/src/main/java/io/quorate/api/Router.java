@@ -206,6 +206,7 @@ public final class Router {
             ServerCall<Q, A> call,
             Metadata headers,
             Optional<Q> first) {
+        requireNotLost(spec, group);
         if (members.isForOther(headers))
             return Optional.of(members.forward(call, headers, errors(group)));
         Optional<ReplicaSet> placed = elsewhere(spec, group);
@@ -239,12 +240,25 @@ public final class Router {
 
     /** Throws a gRPC error if a peer's call is for a placed group that this node does not serve. */
     void requireReplica(MethodSpec<?> spec, GroupId group) {
+        requireNotLost(spec, group);
         Optional<ReplicaSet> placed = elsewhere(spec, group);
         if (placed.isEmpty()) return;
         throw spec.is(MethodSpec.Trait.OF_MEMBER)
                 ? errors(group).noReplica(placed.get().nodes())
                 : replicas.redirect(placed.get(), false, errors(group))
                         .orElseGet(() -> errors(group).of(new Failure.NotLeader(Optional.empty())));
+    }
+
+    private void requireNotLost(MethodSpec<?> spec, GroupId group) {
+        if (!MethodSpecs.isOfGrpc(spec.method())) requireNotLost(group);
+    }
+
+    /** Throws a gRPC error if a group has lost its data. */
+    public void requireNotLost(GroupId group) {
+        if (group.isFirst()) return;
+        Optional<KeyspaceLocation> lost =
+                directory.get().find(group).filter(KeyspaceLocation::isLost);
+        if (lost.isPresent()) throw KeyspaceErrors.lost(lost.get());
     }
 
     /** The replica set of a call's group, if that is placed and this node cannot serve the call. */

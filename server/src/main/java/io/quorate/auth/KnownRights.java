@@ -210,7 +210,7 @@ public final class KnownRights {
     /** The keyspaces whose group has not yet applied this version of the users and roles. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
-                .filter(location -> location.ring().isEmpty())
+                .filter(location -> location.ring().isEmpty() && !location.isLost())
                 .filter(location -> rightsVersion(location) < version)
                 .map(location -> location.keyspace().name())
                 .toList();

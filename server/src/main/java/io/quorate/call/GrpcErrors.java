@@ -229,6 +229,10 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
     }
 
     static StatusRuntimeException otherEpoch(long ofToken, long here) {
+        if (ofToken == here)
+            return ApiError.OTHER_EPOCH.exception(
+                    "the session's token is from before the keyspace was lost and began"
+                            + " again: begin a new session");
         return ApiError.OTHER_EPOCH.exception(
                 "the session's token belongs to epoch "
                         + ofToken

@@ -86,6 +86,19 @@ public final class KeyspaceErrors {
         return ApiError.KEYSPACE_LOADING.notDone("the keyspace is loading");
     }
 
+    public static StatusRuntimeException lost(KeyspaceLocation home) {
+        String name = home.keyspace().name();
+        String part = home.partition().map(its -> "partition " + its.index() + " of ").orElse("");
+        return ApiError.KEYSPACE_LOST.notDone(
+                part
+                        + "keyspace '"
+                        + name
+                        + "' has lost all its replicas: begin it again, empty, with"
+                        + " 'kvctl keyspace recover "
+                        + name
+                        + "', or delete the keyspace");
+    }
+
     public static StatusRuntimeException deleted() {
         return ApiError.KEYSPACE_NOT_FOUND.exception("the keyspace was deleted");
     }

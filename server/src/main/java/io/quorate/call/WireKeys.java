@@ -88,7 +88,9 @@ public final class WireKeys {
         for (var its : partitions.subList(1, partitions.size())) {
             all.setKeys(all.getKeys() + its.getKeys())
                     .setBytes(all.getBytes() + its.getBytes())
-                    .setHistoryBytes(all.getHistoryBytes() + its.getHistoryBytes());
+                    .setHistoryBytes(all.getHistoryBytes() + its.getHistoryBytes())
+                    .setSizeUnknown(all.getSizeUnknown() || its.getSizeUnknown())
+                    .setLost(all.getLost() || its.getLost());
             var own = its.getLimits();
             limits.setKeysMax(sumOfLimits(limits.getKeysMax(), own.getKeysMax()))
                     .setBytesMax(sumOfLimits(limits.getBytesMax(), own.getBytesMax()))

@@ -104,6 +104,7 @@ final class FullDiskPolicy {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
             case Command.ChangePlacement(PlacementChange.DeletePartitions _) -> Need.NOTHING;
+            case Command.ChangePlacement(PlacementChange.MarkLost _) -> Need.NOTHING;
             // The deletion of a keyspace waits for its last revision to be recorded.
             case Command.RecordRevision _ -> Need.NOTHING;
             // These commands delete the keys of expired leases, and recording those deletes takes
@@ -124,7 +125,7 @@ final class FullDiskPolicy {
             case Command.Decide decide ->
                     decide.decision() instanceof Decision.Commit ? Need.HISTORY : Need.NOTHING;
             case Command.Finish _ -> Need.HISTORY;
-            case Command.Close _, Command.Release _ -> Need.NOTHING;
+            case Command.Close _, Command.Release _, Command.Terminate _ -> Need.NOTHING;
             case Command.By by -> need(by.command());
             case Command.RevokeLease _ -> Need.HISTORY;
             case Command.Once once -> need(CommandCodec.decodeWrite(once.change()));

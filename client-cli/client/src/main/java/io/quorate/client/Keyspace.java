@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param group the group that holds its keys
  * @param ring present for a quorum keyspace, where {@code keys} and {@code bytes} count only the
  *     member that answered
+ * @param condition whether {@code keys} and {@code bytes} cover all of the keyspace
  */
 public record Keyspace(
         String name,
@@ -26,7 +27,43 @@ public record Keyspace(
         long bytesMax,
         long valueBytesMax,
         int group,
-        Optional<Ring> ring) {
+        Optional<Ring> ring,
+        Condition condition) {
+
+    /** What the cluster knows of a keyspace's data. Only a list or a deletion may not know it. */
+    public enum Condition {
+        KNOWN,
+        /** The keyspace's group, or that of a partition, has not reported its size. */
+        UNKNOWN,
+        /** The keyspace, or a partition of it, has lost all its replicas. */
+        LOST
+    }
+
+    /** A keyspace whose size is known. */
+    public Keyspace(
+            String name,
+            long id,
+            long createdRevision,
+            long keys,
+            long bytes,
+            long keysMax,
+            long bytesMax,
+            long valueBytesMax,
+            int group,
+            Optional<Ring> ring) {
+        this(
+                name,
+                id,
+                createdRevision,
+                keys,
+                bytes,
+                keysMax,
+                bytesMax,
+                valueBytesMax,
+                group,
+                ring,
+                Condition.KNOWN);
+    }
 
     /** A keyspace of group 1. */
     public Keyspace(

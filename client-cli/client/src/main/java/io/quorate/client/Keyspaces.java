@@ -520,7 +520,9 @@ public final class Keyspaces {
 
     /**
      * Makes a quorum keyspace stop waiting for removed replicas that do not answer. Writes that
-     * only those replicas have are lost permanently. This can lose all of the keyspace's data.
+     * only those replicas have are lost permanently. This can lose all of the keyspace's data. Of a
+     * placed or partitioned keyspace, it begins the groups that have lost all replicas again,
+     * empty.
      */
     public RecoveryResult recoverWithDataLoss(String name) {
         var request = RecoverKeyspaceRequest.newBuilder().setName(name).setAcceptDataLoss(true);
@@ -537,7 +539,8 @@ public final class Keyspaces {
                 Wire.header(response.getHeader()),
                 List.copyOf(response.getGivenUpList()),
                 List.copyOf(response.getRemainingList()),
-                List.copyOf(response.getAwaitedList()));
+                List.copyOf(response.getAwaitedList()),
+                List.copyOf(response.getLostGroupsList()));
     }
 
     private <Q extends MessageLite> KeyspaceState change(
@@ -572,6 +575,12 @@ public final class Keyspaces {
                 Routes.groupNumber(keyspace.getGroup()),
                 keyspace.hasRing()
                         ? Optional.of(QuorumWire.ring(keyspace.getRing()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                condition(keyspace));
+    }
+
+    private static Keyspace.Condition condition(io.quorate.v1.Keyspace keyspace) {
+        if (keyspace.getLost()) return Keyspace.Condition.LOST;
+        return keyspace.getSizeUnknown() ? Keyspace.Condition.UNKNOWN : Keyspace.Condition.KNOWN;
     }
 }

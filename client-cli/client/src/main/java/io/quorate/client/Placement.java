@@ -88,7 +88,13 @@ public final class Placement {
             String leader,
             long storeBytes,
             Optional<Move> move,
-            Optional<Obstacle> obstacle) {}
+            Optional<Obstacle> obstacle) {
+
+        /** Whether a consensus group has lost all its replicas. */
+        public boolean isLost() {
+            return replicas.isEmpty();
+        }
+    }
 
     /**
      * The placed groups, and the members that can hold them.

@@ -13,6 +13,8 @@ import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.Partitioning;
 import io.quorate.client.Placement;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -84,6 +86,12 @@ public final class GroupCommand extends CommandGroup {
             for (GroupView group : GroupView.require(client, globals().endpoints())) {
                 if (group.number() == number) return run(group, client.inGroup(number));
             }
+            for (Placement.Group group : PlacedGroups.of(client)) {
+                if (group.number() != number) continue;
+                Reason reason = group.isLost() ? Reason.KEYSPACE_LOST : Reason.NO_LEADER;
+                printError(reason.name(), Outcome.NOT_DONE, PlacedGroups.whySilent(group));
+                return ExitCode.UNREACHABLE;
+            }
             String why = "there is no consensus group " + name + ". See 'kvctl group list'";
             return refuse("NO_GROUP", why);
         }
@@ -118,13 +126,15 @@ public final class GroupCommand extends CommandGroup {
         private void printUnreachable(KvClient client, List<GroupView> listed) throws IOException {
             for (Placement.Group group : PlacedGroups.of(client)) {
                 if (listed.stream().anyMatch(its -> its.number() == group.number())) continue;
-                streams()
-                        .line(
-                                "No replica of group %d (%s) answers. They are on %s."
-                                        .formatted(
-                                                group.number(),
-                                                group.keyspace(),
-                                                String.join(", ", group.replicas())));
+                if (group.isLost()) streams().line(PlacedGroups.whySilent(group));
+                else
+                    streams()
+                            .line(
+                                    "No replica of group %d (%s) answers. They are on %s."
+                                            .formatted(
+                                                    group.number(),
+                                                    group.keyspace(),
+                                                    String.join(", ", group.replicas())));
             }
         }
     }

@@ -124,7 +124,12 @@ public final class KeyspaceCommand extends CommandGroup {
         protected int run(KvClient client) throws IOException {
             KeyspaceResult result = client.keyspaces().delete(name);
             long keys = result.keyspace().keys();
-            String text = "deleted, with " + (keys == 1 ? "1 key" : keys + " keys");
+            String text =
+                    switch (result.keyspace().condition()) {
+                        case KNOWN -> "deleted, with " + (keys == 1 ? "1 key" : keys + " keys");
+                        case UNKNOWN -> "deleted, with an unknown number of keys";
+                        case LOST -> "deleted, with an unknown number of keys, since data was lost";
+                    };
             return print(text, json -> KeyspaceFormatter.fields(json, result));
         }
     }

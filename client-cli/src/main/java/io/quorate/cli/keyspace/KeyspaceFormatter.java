@@ -115,10 +115,13 @@ final class KeyspaceFormatter {
     static Json fields(Json json, Keyspace keyspace) {
         json.field("name", keyspace.name())
                 .field("id", keyspace.id())
-                .field("created_revision", keyspace.createdRevision())
-                .field("keys", keyspace.keys())
-                .field("bytes", keyspace.bytes())
-                .field("keys_max", keyspace.keysMax())
+                .field("created_revision", keyspace.createdRevision());
+        if (keyspace.condition() == Keyspace.Condition.KNOWN)
+            json.field("keys", keyspace.keys()).field("bytes", keyspace.bytes());
+        else
+            json.field("size_unknown", true)
+                    .field("lost", keyspace.condition() == Keyspace.Condition.LOST);
+        json.field("keys_max", keyspace.keysMax())
                 .field("bytes_max", keyspace.bytesMax())
                 .field("value_bytes_max", keyspace.valueBytesMax())
                 .group(keyspace.group());

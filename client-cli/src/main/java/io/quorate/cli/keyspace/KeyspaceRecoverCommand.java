@@ -4,28 +4,40 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
 import io.quorate.client.RecoveryResult;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "recover",
-        description = "Makes a quorum keyspace stop waiting for lost replicas.",
+        description = "Makes a keyspace go on without its lost replicas.",
         footer = {
             "",
             "A quorum keyspace waits for a removed replica if no other one is known to have its",
             "keys. Start that node again if its disk exists. Otherwise give it up with this",
-            "command. Without --accept-data-loss it only says what may be lost, and the exit code",
-            "is then 1 if there is a replica to give up.",
+            "command.",
+            "",
+            "A placed keyspace or a partition that has lost all its replicas serves nothing. This",
+            "command begins it again, empty, with the limits of its creation. Its leases, watches",
+            "and sessions end. To go on from a backup instead, delete the keyspace and restore it.",
+            "",
+            "Without --accept-data-loss the command only says what may be lost, and the exit code",
+            "is then 1 if there is something to give up.",
             "",
             "Examples:",
             "  kvctl keyspace recover carts",
             "  kvctl keyspace recover carts --accept-data-loss"
         })
 final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
+
+    private static final long RETRY_NANOS = 20_000_000;
 
     @Option(
             names = "--accept-data-loss",
@@ -38,15 +50,40 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
                 accepts
                         ? client.keyspaces().recoverWithDataLoss(name)
                         : client.keyspaces().checkRecovery(name);
+        if (accepts) awaitService(client, result.lostGroups());
         if (wantsJson()) printJson(json -> fields(json, result));
         else print(result, streams());
-        return accepts || result.givenUp().isEmpty()
+        return accepts || (result.givenUp().isEmpty() && result.lostGroups().isEmpty())
                 ? ExitCode.DONE
                 : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
+    /** Waits until the groups that have begun again answer. A member may not know that at once. */
+    private void awaitService(KvClient client, List<Integer> groups) {
+        long deadline = System.nanoTime() + globals().timeout().toNanos();
+        while (!groups.isEmpty() && System.nanoTime() - deadline < 0) {
+            try {
+                client.keyspaces().describe(name);
+                return;
+            } catch (KvException why) {
+                if (why.reason() != Reason.KEYSPACE_LOST) return;
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    private void printLostGroups(List<Integer> groups, Streams streams) throws IOException {
+        for (int group : groups)
+            streams.line(
+                    "Group %d of %s has lost all its replicas, and %s again, empty."
+                            .formatted(group, name, accepts ? "has begun" : "would begin"));
+        if (!accepts) streams.line("Nothing was changed. To go on, add --accept-data-loss.");
+    }
+
     private void print(RecoveryResult result, Streams streams) throws IOException {
-        if (result.givenUp().isEmpty()) {
+        if (!result.lostGroups().isEmpty()) {
+            printLostGroups(result.lostGroups(), streams);
+        } else if (result.givenUp().isEmpty()) {
             streams.line(name + " waits for no removed replica that is down.");
         } else {
             String verb = accepts ? "Gave up " : "This would give up ";
@@ -72,7 +109,8 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
         json.field("accepted", accepts)
                 .field("given_up", result.givenUp())
                 .field("remaining", result.remaining())
-                .field("awaited", result.awaited())
-                .header(result.header());
+                .field("awaited", result.awaited());
+        if (!result.lostGroups().isEmpty()) json.numbers("lost_groups", result.lostGroups());
+        json.header(result.header());
     }
 }

@@ -121,6 +121,7 @@ public final class ErrorMessages {
             case KEYSPACE_EXISTS -> refused("the keyspace exists already");
             case KEYSPACE_FULL -> refused("the keyspace is full");
             case KEYSPACE_LOADING -> refused("the keyspace is loading");
+            case KEYSPACE_LOST -> unavailable("the data is lost");
             case WRONG_CLUSTER -> unavailable("that address belongs to another cluster");
             case TOO_FEW_REPLICAS -> unavailable("too few replicas answered");
             case SIBLINGS_FULL -> refused("the key has as many values as it may");
@@ -221,6 +222,7 @@ public final class ErrorMessages {
             case LEASE_EXISTS -> "Choose another --id, or leave it out";
             case FENCE_STALE -> "Take the lock again";
             case KEYSPACE_EXISTS -> "See 'kvctl keyspace list'";
+            case KEYSPACE_LOST -> "See 'kvctl keyspace recover --help'";
             case KEYSPACE_LOADING -> "Finish its restore or import, or delete the keyspace";
             case KEYSPACE_FULL -> "Delete keys, or raise the limits with 'kvctl keyspace alter'";
             case CLIENT_UNKNOWN, SEQUENCE_SKIPPED, ANSWER_NOT_KEPT ->

@@ -4,6 +4,7 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
+import io.quorate.cli.status.PlacedGroups;
 import io.quorate.client.Placement;
 
 import java.io.IOException;
@@ -23,6 +24,10 @@ final class PlacementFormatter {
             streams.line("no group is placed: see 'kvctl keyspace create --copies'");
         else map(status).print(streams);
         List<String> notes = new ArrayList<>();
+        status.groups().stream()
+                .filter(Placement.Group::isLost)
+                .map(PlacedGroups::whySilent)
+                .forEach(notes::add);
         for (Placement.Group group : status.groupsAndRings()) note(group).ifPresent(notes::add);
         if (status.isPaused()) notes.add("the planner is paused");
         if (status.voters() > 0) notes.add(voters(status.voters()));
@@ -78,7 +83,11 @@ final class PlacementFormatter {
                     Integer.toString(group.number()),
                     group.keyspace(),
                     live + "/" + group.copies(),
-                    Text.size(group.storeBytes()));
+                    group.leader().isEmpty()
+                                    && group.storeBytes() == 0
+                                    && !status.rings().contains(group)
+                            ? "unknown"
+                            : Text.size(group.storeBytes()));
         }
         for (Placement.Member member : status.members())
             table.addColumn(
@@ -133,7 +142,13 @@ final class PlacementFormatter {
 
     static void fields(Json json, Placement.Status status) {
         json.objects("members", status.members(), member -> fields(json, member))
-                .objects("groups", status.groups(), group -> fields(json, group))
+                .objects(
+                        "groups",
+                        status.groups(),
+                        group -> {
+                            fields(json, group);
+                            if (group.isLost()) json.field("lost", true);
+                        })
                 .objects("rings", status.rings(), ring -> fields(json, ring))
                 .field("paused", status.isPaused())
                 .field("voters", status.voters())
@@ -159,6 +174,7 @@ final class PlacementFormatter {
                 .field("learners", group.learners())
                 .field("leader", group.leader())
                 .field("store_bytes", group.storeBytes());
+
         group.move()
                 .ifPresent(
                         move ->

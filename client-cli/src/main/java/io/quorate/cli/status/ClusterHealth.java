@@ -20,10 +20,12 @@ import java.util.Optional;
  * Whether a cluster serves its clients, and what is wrong with its members.
  *
  * @param serves whether a majority has confirmed a leader
+ * @param hasLostData whether a placed group is lost
  * @param leader the leader's id; empty if no member knows one
  * @param problems a short text for each problem, such as "n3 does not answer"
  */
-public record ClusterHealth(boolean serves, String leader, List<String> problems) {
+public record ClusterHealth(
+        boolean serves, boolean hasLostData, String leader, List<String> problems) {
 
     /** The most revisions that a healthy member may lag, given the writes in flight under load. */
     private static final long LAG_REVISIONS_MAX = 10_000;
@@ -53,15 +55,24 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
             if (cluster.statusOf(member.id()).isPresent()) reachable.add(member.id());
         }
         List<GroupView> groups = GroupView.fetch(client, cluster);
-        boolean areOnAll =
-                groups.stream().allMatch(group -> group.byMember().keySet().containsAll(reachable));
-        List<Placement.Group> placed = areOnAll ? List.of() : PlacedGroups.of(client);
+        List<Placement.Group> placed =
+                serves || !areOnAll(groups, reachable) ? PlacedGroups.of(client) : List.of();
+        for (Placement.Group group : placed) {
+            if (group.isLost() || groups.stream().noneMatch(its -> its.number() == group.number()))
+                problems.add(PlacedGroups.whySilent(group));
+        }
         for (GroupView group : groups) {
             if (group.number() == Groups.FIRST) continue;
             List<String> holders = PlacedGroups.replicas(placed, group.number()).orElse(reachable);
             problems.addAll(problems(group, holders.stream().filter(reachable::contains).toList()));
         }
-        return new ClusterHealth(serves, leader, problems.stream().distinct().toList());
+        boolean hasLostData = placed.stream().anyMatch(Placement.Group::isLost);
+        return new ClusterHealth(
+                serves, hasLostData, leader, problems.stream().distinct().toList());
+    }
+
+    private static boolean areOnAll(List<GroupView> groups, List<String> members) {
+        return groups.stream().allMatch(group -> group.byMember().keySet().containsAll(members));
     }
 
     /**

@@ -18,6 +18,7 @@ import java.io.IOException;
             "its disk, its groups and its quorum keyspaces. The first word of the answer is:",
             "  healthy       a majority confirms a leader, and all members follow it: exit code 0",
             "  degraded      the same, but a member is down, behind or unfit: 0, or 1 with --all",
+            "                a keyspace or partition is lost: 1",
             "  unavailable   no majority confirmed a leader within --timeout: 3",
             "",
             "Examples:",
@@ -34,7 +35,7 @@ public final class HealthCommand extends Subcommand {
         ClusterHealth health = ClusterHealth.of(client, globals().endpoints());
         print(health.summary(), health::fields);
         if (!health.serves()) return ExitCode.UNREACHABLE;
-        boolean isEnough = !needsAll || health.problems().isEmpty();
+        boolean isEnough = (!needsAll && !health.hasLostData()) || health.problems().isEmpty();
         return isEnough ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 }

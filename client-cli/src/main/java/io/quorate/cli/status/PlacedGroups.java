@@ -24,6 +24,17 @@ public final class PlacedGroups {
         }
     }
 
+    /** Says that a placed group is lost, or that none of its replicas answers. */
+    public static String whySilent(Placement.Group group) {
+        String name = "group %d (%s)".formatted(group.number(), group.keyspace());
+        return group.isLost()
+                ? name + " is lost: see 'kvctl keyspace recover " + group.keyspace() + "'"
+                : "no replica of "
+                        + name
+                        + " answers, which is on "
+                        + String.join(", ", group.replicas());
+    }
+
     /** The members that hold a group; empty if the group is on all members. */
     static Optional<List<String>> replicas(List<Placement.Group> placed, int group) {
         return placed.stream()

@@ -78,11 +78,10 @@ public record InternalKeyReader(InternalClient client) {
         JsonText json = page(all.getHeader(), all.getKeyspacesCount() > KEYSPACES_MAX);
         json.list("keyspaces");
         for (Keyspace keyspace : all.getKeyspacesList().stream().limit(KEYSPACES_MAX).toList()) {
-            json.object()
-                    .field("name", keyspace.getName())
-                    .field("keys", keyspace.getKeys())
-                    .field("bytes", keyspace.getBytes())
-                    .field("keysMax", keyspace.getLimits().getKeysMax())
+            json.object().field("name", keyspace.getName());
+            if (keyspace.getSizeUnknown()) json.field("lost", keyspace.getLost());
+            else json.field("keys", keyspace.getKeys()).field("bytes", keyspace.getBytes());
+            json.field("keysMax", keyspace.getLimits().getKeysMax())
                     .field("bytesMax", keyspace.getLimits().getBytesMax())
                     .field("valueBytesMax", keyspace.getLimits().getValueBytesMax())
                     .field("created", keyspace.getCreatedRevision())

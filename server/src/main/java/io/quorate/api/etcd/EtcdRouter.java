@@ -126,6 +126,7 @@ final class EtcdRouter {
         if (ofDefault.dispatcher().router().isPartition(keyspace.group()))
             throw KeyspaceErrors.needsOneGroup(
                     "etcd's API", "use Quorate's own API, or a keyspace without partitions");
+        ofDefault.dispatcher().router().requireNotLost(keyspace.group());
         Optional<EtcdGroup> local = served(keyspace.group());
         local.ifPresent(group -> group.availability().begin());
         if (local.isPresent() || ofDefault.dispatcher().router().isPlaced(keyspace.group()))

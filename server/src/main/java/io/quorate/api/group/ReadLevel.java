@@ -75,7 +75,7 @@ public sealed interface ReadLevel {
         public ReplicaInput.Request read(ReadCallback callback) {
             return switch (level) {
                 case LINEARIZABLE -> new ReplicaInput.Read(level, callback);
-                case EVENTUAL -> new ReplicaInput.Read(level, new EventualReadGuard(callback));
+                case EVENTUAL -> new ReplicaInput.Read(level, new NoStateGuard(callback));
             };
         }
 
@@ -83,23 +83,23 @@ public sealed interface ReadLevel {
         public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
             return headers.ofRead(position, level);
         }
+    }
 
-        /**
-         * Fails an eventual read at a member that has applied no entry. Such a member has no state
-         * yet, and must not report that there are no keys.
-         */
-        private record EventualReadGuard(ReadCallback response) implements ReadCallback {
+    /**
+     * Fails a local read at a member that has applied no entry. Such a member has no state yet, and
+     * must not report that there are no keys.
+     */
+    record NoStateGuard(ReadCallback response) implements ReadCallback {
 
-            @Override
-            public void serve(KeyValueMachine state, ReplicaPosition position) {
-                if (state.applied().index() == 0) response.failed(new Failure.NoState());
-                else response.serve(state, position);
-            }
+        @Override
+        public void serve(KeyValueMachine state, ReplicaPosition position) {
+            if (state.applied().index() == 0) response.failed(new Failure.NoState());
+            else response.serve(state, position);
+        }
 
-            @Override
-            public void failed(Failure failure) {
-                response.failed(failure);
-            }
+        @Override
+        public void failed(Failure failure) {
+            response.failed(failure);
         }
     }
 
@@ -155,7 +155,7 @@ public sealed interface ReadLevel {
             // linearizable read makes the node catch up first.
             if (token.usesGroupAfter(lastGroup)) return LINEARIZABLE.read(callback);
             Floor floor = token.requiredFloor(guarantees);
-            return new ReplicaInput.ReadSession(floor, waitNanosMax, callback);
+            return new ReplicaInput.ReadSession(floor, waitNanosMax, new NoStateGuard(callback));
         }
 
         @Override

@@ -107,7 +107,9 @@ final class GroupServices {
         var history = new HistoryService(context.writes(), local.firstState()::clusterVersion);
         var surveyor = new ClusterSurveyor(node, channels, failures);
         var checks = new MembershipSafetyChecks(context, group, local, surveyor);
-        var recovery = new RingRecovery(context, group, surveyor);
+        var recovery =
+                new RingRecovery(
+                        context, group, surveyor, new GroupRecovery(context, group, local));
         List<ServerServiceDefinition> services = new ArrayList<>();
         Collections.addAll(
                 services,

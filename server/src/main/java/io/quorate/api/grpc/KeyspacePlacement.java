@@ -312,7 +312,7 @@ final class KeyspacePlacement {
                                         && (home.ring().isPresent()
                                                 || home.partition().isPresent()
                                                 || home.placed()
-                                                        .filter(set -> set.isLost(cluster))
+                                                        .filter(set -> set.hasNoMajorityIn(cluster))
                                                         .isPresent()))
                 .map(KeyspaceLocation::keyspace);
     }
@@ -383,7 +383,6 @@ final class KeyspacePlacement {
                             ? List.of(toWire(listed))
                             : locations.stream()
                                     .flatMap(its -> current(its, held).stream())
-                                    .map(this::toWire)
                                     .toList();
             if (!parts.isEmpty()) all.add(WireKeys.sum(parts).build());
         }
@@ -391,30 +390,44 @@ final class KeyspacePlacement {
     }
 
     /** What a group or ring holds now; empty if it has deleted its keyspace. */
-    private Optional<Keyspace> current(KeyspaceLocation location, Map<GroupId, ServedGroup> held) {
+    private Optional<io.quorate.v1.Keyspace> current(
+            KeyspaceLocation location, Map<GroupId, ServedGroup> held) {
         GroupId id = location.group();
-        ServedGroup home = held.getOrDefault(id, group);
-        Optional<ReplicaSet> elsewhere =
-                localGroups
-                        .directory()
-                        .replicasOf(id)
-                        .filter(
-                                _ ->
-                                        !held.containsKey(id)
-                                                || !home.serves(localGroups.directory()));
-        return elsewhere.isPresent()
-                ? reported(location.keyspace(), id, elsewhere.get())
-                : home.state().keyspaces().named(location.keyspace().name());
-    }
-
-    /** A keyspace with the limits and size that its group has reported; empty if it is deleted. */
-    private Optional<Keyspace> reported(Keyspace listed, GroupId id, ReplicaSet set) {
-        Optional<NodeReports.Leader> leader = localGroups.placement().reports().lastLeader(id, set);
-        if (leader.isEmpty()) return Optional.of(listed);
+        Keyspace listed = location.keyspace();
+        if (location.ring().isPresent())
+            return group.state().keyspaces().named(listed.name()).map(this::toWire);
+        ServedGroup home = held.get(id);
+        Optional<ReplicaSet> placed = localGroups.directory().replicasOf(id);
+        boolean hasData = home != null && home.state().applied().index() > 0;
+        if (hasData
+                && placed.stream()
+                        .allMatch(set -> !set.isLost() && home.serves(localGroups.directory())))
+            return home.state().keyspaces().named(listed.name()).map(this::toWire);
+        Optional<NodeReports.Leader> leader =
+                placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
+        if (leader.isEmpty()) return Optional.of(withoutSize(location));
         return leader.get()
                 .report()
                 .contents()
-                .map(its -> listed.with(its.limits()).with(its.usage()));
+                .map(its -> toWire(listed.with(its.limits()).with(its.usage())));
+    }
+
+    /** Describes a keyspace or partition whose group is lost, or has not reported to this node. */
+    private io.quorate.v1.Keyspace withoutSize(KeyspaceLocation location) {
+        Members cluster = group.engineView().members();
+        return toWire(location.keyspace()).toBuilder()
+                .setSizeUnknown(true)
+                .setLost(location.placed().filter(set -> set.hasNoReplicaIn(cluster)).isPresent())
+                .build();
+    }
+
+    /** Describes a keyspace that group 1 is about to delete in place of its placed group. */
+    Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
+        return group.state()
+                .directory()
+                .named(name)
+                .filter(its -> its.placed().isPresent())
+                .map(this::withoutSize);
     }
 
     /** Delays the response to a keyspace's deletion until the client can reuse the name. */

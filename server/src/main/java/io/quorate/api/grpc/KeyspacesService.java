@@ -10,6 +10,7 @@ import io.quorate.auth.Permit;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.Observers;
 import io.quorate.call.Requests;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.InvariantViolation;
@@ -297,9 +298,21 @@ record KeyspacesService(
                                 permit,
                                 new Command.DeleteKeyspace(id),
                                 request.getContext(),
-                                delayed);
+                                placement
+                                        .withoutMajority(request.getName())
+                                        .map(its -> describing(its, delayed))
+                                        .orElse(delayed));
                 };
         resolveName(request.getName(), placement::deletedByDirectory, responses, delete);
+    }
+
+    /** Replaces the keyspace in a response. Group 1's own entry for it counts no keys. */
+    private static StreamObserver<KeyspaceResponse> describing(
+            io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {
+        return Observers.of(
+                response ->
+                        Responses.send(call, response.toBuilder().setKeyspace(keyspace).build()),
+                call::onError);
     }
 
     @Override

@@ -117,7 +117,10 @@ record MembershipSafetyChecks(
                                             localGroups
                                                     .directory()
                                                     .replicasOf(id)
-                                                    .map(set -> group.ofChange(set, target))
+                                                    .map(
+                                                            set ->
+                                                                    group.ofChange(
+                                                                            set, cluster, target))
                                                     .orElseGet(
                                                             () -> group.ofChange(cluster, target)),
                                     ring ->

@@ -28,9 +28,11 @@ import java.util.Set;
 /**
  * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys.
  * Recovery makes the keyspace give up on the replicas that do not respond. Only an operator may
- * request it; a replica never starts it. Runs on the event loop.
+ * request it; a replica never starts it. A placed keyspace goes to {@link GroupRecovery}. Runs on
+ * the event loop.
  */
-record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
+record RingRecovery(
+        GroupContext context, ServedGroup first, ClusterSurveyor surveyor, GroupRecovery groups) {
 
     /**
      * Recovers a quorum keyspace's replica set. First refreshes this node's list of keyspaces with
@@ -51,6 +53,10 @@ record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor sur
             Set<NodeId> up,
             StreamObserver<RecoverKeyspaceResponse> call) {
         KeyspaceLocation home = locationOf(request.getName());
+        if (home.placed().isPresent()) {
+            groups.recover(home, request.getAcceptDataLoss(), up, call);
+            return;
+        }
         Ring ring = home.ring().orElseThrow();
         List<NodeId> silent = absent(ring.at(Ring.Stage.LEAVING), up);
         List<NodeId> remaining = ring.holders().stream().filter(up::contains).toList();
@@ -68,10 +74,14 @@ record RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor sur
 
     private KeyspaceLocation locationOf(String name) {
         Optional<KeyspaceLocation> home = first.state().directory().named(name);
-        if (home.flatMap(KeyspaceLocation::ring).isPresent()) return home.orElseThrow();
+        if (home.filter(its -> its.ring().isPresent() || its.placed().isPresent()).isPresent())
+            return home.orElseThrow();
         if (first.state().keyspaces().named(name).isEmpty()) throw KeyspaceErrors.notFound(name);
         throw GrpcErrors.invalid(
-                "'" + name + "' is no quorum keyspace, so it has no ring to recover");
+                "'"
+                        + name
+                        + "' is no quorum keyspace and is not placed, so it has"
+                        + " nothing to recover");
     }
 
     private void abandon(

@@ -121,7 +121,7 @@ final class MultiTxnParts {
         return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));
     }
 
-    private List<GroupId> groups() {
+    List<GroupId> groups() {
         return pieces.stream().map(Piece::group).distinct().toList();
     }
 

@@ -113,6 +113,10 @@ public record MultiTxns(
             if (place(name).isEmpty()) return Optional.of(KeyspaceErrors.notFound(name));
         }
         MultiTxnParts parts = parts(request);
+        for (GroupId part : parts.groups()) {
+            if (directory.get().isLost(part))
+                return directory.get().find(part).map(KeyspaceErrors::lost);
+        }
         if (parts.coordinator().equals(group.failures().group())) return Optional.empty();
         return Optional.of(
                 KeyspaceErrors.coordinatedBy(parts.coordinator(), parts.firstKeyspace()));

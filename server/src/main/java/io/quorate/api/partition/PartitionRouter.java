@@ -124,6 +124,9 @@ public final class PartitionRouter implements CallSplitter {
     @Override
     public <Q, A> Optional<ServerCallHandler<Q, A>> handler(
             GroupId group, MethodDescriptor<Q, A> method, Q request) {
+        // Only group 1 can delete a keyspace whose own group is lost.
+        if (request instanceof DeleteKeyspaceRequest && directory.get().isLost(group))
+            return passed(group, GroupId.FIRST, method, request);
         if (request instanceof MultiTxnRequest txn)
             return coordinator(txn).flatMap(its -> passed(group, its, method, request));
         return keyspaceOf(group).flatMap(keyspace -> handler(keyspace, group, method, request));

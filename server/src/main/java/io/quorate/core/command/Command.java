@@ -135,6 +135,16 @@ public sealed interface Command {
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
     /**
+     * Makes a group take no more steps from a coordinator that has lost its data, and record which
+     * of that coordinator's transactions are committed. Since {@link
+     * ClusterVersion#WITH_SAFE_RECOVERY}.
+     *
+     * @param isFinal whether {@code known} has every group's knowledge, so that all other
+     *     transactions are aborted
+     */
+    record Terminate(GroupId coordinator, Termination known, boolean isFinal) implements TxnStep {}
+
+    /**
      * Registers a client whose changes take effect exactly once (Ongaro's thesis, section 6.3). The
      * client's id is the index of this entry, so it is unique.
      *

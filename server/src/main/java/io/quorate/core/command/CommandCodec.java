@@ -501,7 +501,8 @@ public final class CommandCodec {
         int kind = command.at(1);
         return (kind == BY || kind == ONCE)
                 ? (command.at(FLAGS_AT) & ACROSS_GROUPS) != 0
-                : (kind >= TxnCodec.MULTI_TXN && kind <= TxnCodec.RELEASE);
+                : (kind >= TxnCodec.MULTI_TXN && kind <= TxnCodec.RELEASE)
+                        || kind == TxnCodec.TERMINATE;
     }
 
     /** Whether an encoded command may lock keys: it begins or prepares a two-phase commit. */

@@ -23,6 +23,11 @@ public record OpenTxns(long through, SortedSet<Long> open) {
     /** Marks all transactions as closed, for example when their coordinating group is gone. */
     public static final OpenTxns NONE = new OpenTxns(Long.MAX_VALUE, Collections.emptySortedSet());
 
+    /** Marks all transactions of one {@linkplain TxnId#generation generation} as closed. */
+    public static OpenTxns noneOf(int generation) {
+        return new OpenTxns(TxnId.firstNumberOf(generation + 1) - 1, Collections.emptySortedSet());
+    }
+
     public boolean isClosed(long number) {
         return number <= through && !open.contains(number);
     }

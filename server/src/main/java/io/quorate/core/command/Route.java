@@ -28,6 +28,8 @@ public sealed interface Route {
      * @param firstRevision the revision at which the group begins. In a command that creates the
      *     group, any number but 0 is a floor, and asks group 1 to go above its high-water marks
      *     too. Since {@link ClusterVersion#WITH_REVISION_MARKS}
+     * @param generation how often the group has lost its data and begun again. Since {@link
+     *     ClusterVersion#WITH_SAFE_RECOVERY}
      */
     record InGroup(
             EngineKind engine,
@@ -35,7 +37,8 @@ public sealed interface Route {
             Optional<ReplicaSet> placed,
             Optional<InitialLoad> load,
             Optional<Partition> partition,
-            long firstRevision)
+            long firstRevision,
+            int generation)
             implements Route {
 
         private static final int KIND = 1;
@@ -47,12 +50,15 @@ public sealed interface Route {
         /** Another such bit. It says that a partition follows. */
         private static final int HAS_PARTITION = 8;
 
+        /** Another such bit. It says that a generation follows. */
+        private static final int HAS_GENERATION = 16;
+
         /** Another such bit. It says that a first revision follows. */
         private static final int HAS_FIRST_REVISION = 64;
 
         /** A group on all members. */
         public InGroup(EngineKind engine, Members founders) {
-            this(engine, founders, Optional.empty(), Optional.empty(), Optional.empty(), 0);
+            this(engine, founders, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
         }
 
         /** A new group on some nodes. Its members need no addresses, because group 1 has them. */
@@ -68,30 +74,56 @@ public sealed interface Route {
                     Optional.of(ReplicaSet.of(copies, founders)),
                     Optional.empty(),
                     Optional.empty(),
+                    0,
                     0);
         }
 
         /** This route for a group that begins in the given epoch of its cluster. */
         public InGroup inEpoch(long epoch) {
             return new InGroup(
-                    engine, founders.inEpoch(epoch), placed, load, partition, firstRevision);
+                    engine,
+                    founders.inEpoch(epoch),
+                    placed,
+                    load,
+                    partition,
+                    firstRevision,
+                    generation);
         }
 
         public InGroup withLoad(Optional<InitialLoad> first) {
-            return new InGroup(engine, founders, placed, first, partition, firstRevision);
+            return new InGroup(
+                    engine, founders, placed, first, partition, firstRevision, generation);
         }
 
         public InGroup withPartition(Optional<Partition> part) {
-            return new InGroup(engine, founders, placed, load, part, firstRevision);
+            return new InGroup(engine, founders, placed, load, part, firstRevision, generation);
         }
 
         public InGroup withFirstRevision(long revision) {
-            return new InGroup(engine, founders, placed, load, partition, revision);
+            return new InGroup(engine, founders, placed, load, partition, revision, generation);
+        }
+
+        /** The route of this lost group once it begins again, empty, with these members. */
+        public InGroup recreated(Members members, long revision, int losses) {
+            return new InGroup(
+                    engine,
+                    members,
+                    placed.map(lost -> lost.on(members)),
+                    Optional.empty(),
+                    partition,
+                    revision,
+                    losses);
         }
 
         public InGroup on(ReplicaSet replicas) {
             return new InGroup(
-                    engine, founders, Optional.of(replicas), load, partition, firstRevision);
+                    engine,
+                    founders,
+                    Optional.of(replicas),
+                    load,
+                    partition,
+                    firstRevision,
+                    generation);
         }
 
         /**
@@ -123,16 +155,19 @@ public sealed interface Route {
                             var placed,
                             var load,
                             var partition,
-                            long firstRevision) -> {
+                            long firstRevision,
+                            int generation) -> {
                 int kind = placed.isPresent() ? InGroup.KIND_IF_PLACED : InGroup.KIND;
                 if (partition.isPresent()) kind |= InGroup.HAS_PARTITION;
                 if (firstRevision != 0) kind |= InGroup.HAS_FIRST_REVISION;
+                if (generation != 0) kind |= InGroup.HAS_GENERATION;
                 to.unsignedByte(load.isPresent() ? kind | InGroup.HAS_LOAD : kind);
                 to.text(engine.word()).sized(founders.encode());
                 placed.ifPresent(replicas -> replicas.write(to));
                 load.ifPresent(its -> to.text(its.source()).varint(its.base()));
                 partition.ifPresent(its -> its.write(to));
                 if (firstRevision != 0) to.varint(firstRevision);
+                if (generation != 0) to.varint(generation);
             }
             case OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(OnRing.KIND), ring);
         }
@@ -143,7 +178,12 @@ public sealed interface Route {
         if (kind == OnRing.KIND) return new OnRing(RingCodec.ring(from));
         boolean hasLoad = (kind & InGroup.HAS_LOAD) != 0;
         boolean hasPartition = (kind & InGroup.HAS_PARTITION) != 0;
-        int group = kind & ~(InGroup.HAS_LOAD | InGroup.HAS_PARTITION | InGroup.HAS_FIRST_REVISION);
+        int group =
+                kind
+                        & ~(InGroup.HAS_LOAD
+                                | InGroup.HAS_PARTITION
+                                | InGroup.HAS_FIRST_REVISION
+                                | InGroup.HAS_GENERATION);
         boolean isPlaced = group == InGroup.KIND_IF_PLACED;
         if (group != InGroup.KIND && !isPlaced)
             throw from.malformed("has the unknown route " + kind);
@@ -159,7 +199,8 @@ public sealed interface Route {
                         ? Optional.of(new InitialLoad(from.text(), from.varint()))
                         : Optional.empty(),
                 hasPartition ? Optional.of(Partition.read(from)) : Optional.empty(),
-                (kind & InGroup.HAS_FIRST_REVISION) != 0 ? from.varint() : 0);
+                (kind & InGroup.HAS_FIRST_REVISION) != 0 ? from.varint() : 0,
+                (kind & InGroup.HAS_GENERATION) != 0 ? from.intVarint() : 0);
     }
 
     static InGroup readPlaced(RowReader from) {

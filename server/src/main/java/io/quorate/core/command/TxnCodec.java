@@ -19,6 +19,7 @@ public final class TxnCodec {
     static final int FINISH = 48;
     private static final int CLOSE = 49;
     static final int RELEASE = 50;
+    static final int TERMINATE = 56;
 
     private TxnCodec() {}
 
@@ -38,6 +39,8 @@ public final class TxnCodec {
                             .optional(response, its -> OutcomeCodec.write(to, its));
             case Command.Release(GroupId coordinator, OpenTxns txns) ->
                     txns.write(head(to, RELEASE).varint(coordinator.value()));
+            case Command.Terminate(GroupId coordinator, Termination known, boolean isFinal) ->
+                    known.write(head(to, TERMINATE).varint(coordinator.value()).flag(isFinal));
         }
     }
 
@@ -50,6 +53,11 @@ public final class TxnCodec {
             case FINISH -> new Command.Finish(id(from));
             case CLOSE -> new Command.Close(id(from), from.optional(() -> OutcomeCodec.read(from)));
             case RELEASE -> new Command.Release(CommandCodec.group(from), OpenTxns.read(from));
+            case TERMINATE -> {
+                GroupId coordinator = CommandCodec.group(from);
+                boolean isFinal = from.flag();
+                yield new Command.Terminate(coordinator, Termination.read(from), isFinal);
+            }
             default -> throw from.malformed("has the unknown kind " + kind);
         };
     }

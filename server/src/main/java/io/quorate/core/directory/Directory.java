@@ -109,12 +109,28 @@ public record Directory(
         return find(group).flatMap(KeyspaceLocation::placed);
     }
 
-    /** The replica sets of all placed groups. */
+    /** Whether a group is recorded as lost, and was neither deleted nor begun again since. */
+    public boolean isLost(GroupId group) {
+        return find(group).filter(KeyspaceLocation::isLost).isPresent();
+    }
+
+    /** The replica sets of all placed groups that are not lost. */
     public SortedMap<GroupId, ReplicaSet> replicaSets() {
         var sets = new TreeMap<GroupId, ReplicaSet>();
         for (KeyspaceLocation location : locations)
-            location.placed().ifPresent(set -> sets.put(location.group(), set));
+            location.placed()
+                    .filter(set -> !set.isLost())
+                    .ifPresent(set -> sets.put(location.group(), set));
         return sets;
+    }
+
+    /** Group 1, and all other consensus groups that are not lost. */
+    public List<GroupId> consensusGroups() {
+        List<GroupId> all = new ArrayList<>(List.of(GroupId.FIRST));
+        for (KeyspaceLocation location : locations) {
+            if (location.ring().isEmpty() && !location.isLost()) all.add(location.group());
+        }
+        return all;
     }
 
     /** The rings of all quorum keyspaces. */
@@ -229,6 +245,10 @@ public record Directory(
     Directory with(GroupId group, ReplicaSet replicas) {
         return changing(
                 location -> location.group().equals(group), location -> location.on(replicas));
+    }
+
+    Directory with(KeyspaceLocation changed) {
+        return changing(location -> location.group().equals(changed.group()), _ -> changed);
     }
 
     Directory with(PlacementSettings next) {

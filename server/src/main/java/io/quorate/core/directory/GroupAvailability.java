@@ -78,10 +78,12 @@ public record GroupAvailability(
     /**
      * How a change of the cluster's members affects a placed group, which does not follow them. A
      * voter that is up must be drained before it leaves. One that is down may leave, if the group
-     * can do without it: the planner then makes its replica again.
+     * can do without it: the planner then makes its replica again. A node that was removed earlier
+     * does not count.
      */
-    public AvailabilityImpact ofChange(ReplicaSet placed, TargetMembership target) {
-        SortedSet<NodeId> leaving = without(placed.nodes(), target.ids());
+    public AvailabilityImpact ofChange(
+            ReplicaSet placed, Members cluster, TargetMembership target) {
+        SortedSet<NodeId> leaving = without(among(placed.nodes(), cluster.ids()), target.ids());
         leaving.removeAll(NodeId.nodesOf(placed.learners()));
         SortedSet<NodeId> undrained = among(leaving, up);
         if (undrained.isEmpty()) return ofStop(leaving);

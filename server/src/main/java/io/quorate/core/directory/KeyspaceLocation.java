@@ -46,7 +46,8 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                             var placed,
                             var load,
                             var partition,
-                            long first) ->
+                            long first,
+                            _) ->
                     new KeyspaceLocation(
                             group,
                             keyspace,
@@ -92,6 +93,16 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     /** Which part of the keyspace lives here; empty if all of it does. */
     public Optional<Partition> partition() {
         return route instanceof Route.InGroup group ? group.partition() : Optional.empty();
+    }
+
+    /** How often the group has lost its data and begun again; 0 for a ring. */
+    public int generation() {
+        return route instanceof Route.InGroup group ? group.generation() : 0;
+    }
+
+    /** Whether this is a placed group that is recorded as lost. */
+    public boolean isLost() {
+        return placed().filter(ReplicaSet::isLost).isPresent();
     }
 
     /** Whether this is a partition of a keyspace whose deletion has begun. */

@@ -11,7 +11,9 @@ import io.quorate.core.placement.PlacementChange.CancelMove;
 import io.quorate.core.placement.PlacementChange.CancelSwitchover;
 import io.quorate.core.placement.PlacementChange.DeletePartitions;
 import io.quorate.core.placement.PlacementChange.EndMove;
+import io.quorate.core.placement.PlacementChange.MarkLost;
 import io.quorate.core.placement.PlacementChange.MoveRing;
+import io.quorate.core.placement.PlacementChange.Recreate;
 import io.quorate.core.placement.PlacementChange.SetCopies;
 import io.quorate.core.placement.PlacementChange.SetDraining;
 import io.quorate.core.placement.PlacementChange.SetPaused;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Checks and applies changes of placement. The member that takes a request checks it, to name the
@@ -76,6 +79,8 @@ public final class PlacementRules {
             case SetPaused(boolean isPaused) -> directory.with(settings.withPause(isPaused));
             case SetVoters(int voters) -> directory.with(settings.withVoters(voters));
             case DeletePartitions(int keyspace) -> directory.deleting(keyspace);
+            case MarkLost(GroupId group, _) -> LostGroups.markLost(directory, group);
+            case Recreate recreate -> LostGroups.recreate(directory, recreate, cluster.epoch());
         };
     }
 
@@ -156,6 +161,12 @@ public final class PlacementRules {
                                             || !directory.placement().draining().contains(node)),
                             node + " is not a member");
             case SetPaused _, DeletePartitions _ -> Optional.empty();
+            case MarkLost(GroupId group, long after) ->
+                    ofPlaced(
+                            directory,
+                            group,
+                            set -> when(set.moves() != after, "the group's replicas have changed"));
+            case Recreate recreate -> whyNot(recreate, directory, cluster);
             case SetVoters(int voters) ->
                     when(
                             voters < 0 || voters > PlacementSettings.VOTERS_MAX,
@@ -179,6 +190,8 @@ public final class PlacementRules {
         if (group.isFirst()) return Optional.of("group 1 is always on all members");
         Optional<KeyspaceLocation> location = directory.find(group);
         if (location.isEmpty()) return Optional.of("there is no group " + group.value());
+        if (location.get().isLost())
+            return Optional.of("group " + group.value() + " is lost: see 'kvctl keyspace recover'");
         return when(
                 location.get().ring().isPresent(),
                 "group "
@@ -229,6 +242,24 @@ public final class PlacementRules {
         if (ring.isEmpty()) return Optional.of("the ring has changed");
         return move.replicas().stream()
                 .filter(node -> !ring.get().replicas().contains(node))
+                .flatMap(node -> whyNoTarget(node, directory, cluster).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> whyNot(
+            Recreate recreate, Directory directory, Members cluster) {
+        boolean isLost =
+                directory
+                        .find(recreate.group())
+                        .filter(its -> !its.isDeleting())
+                        .flatMap(KeyspaceLocation::placed)
+                        .filter(
+                                set ->
+                                        set.moves() == recreate.after()
+                                                && set.hasNoReplicaIn(cluster))
+                        .isPresent();
+        if (!isLost) return Optional.of("the group is not lost");
+        return Stream.concat(recreate.voters().stream(), recreate.learners().stream())
                 .flatMap(node -> whyNoTarget(node, directory, cluster).stream())
                 .findFirst();
     }

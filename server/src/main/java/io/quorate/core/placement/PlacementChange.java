@@ -5,6 +5,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -76,6 +77,23 @@ public sealed interface PlacementChange {
     /** Records that a partitioned keyspace is to be deleted. The leaders of its groups do that. */
     record DeletePartitions(int keyspace) implements PlacementChange {}
 
+    /**
+     * Records that a placed group has lost its data, and retires its replicas.
+     *
+     * @param after as in {@link BeginMove}
+     */
+    record MarkLost(GroupId group, long after) implements PlacementChange {}
+
+    /**
+     * Begins a lost group again, empty, with new replicas on these nodes.
+     *
+     * @param after as in {@link BeginMove}
+     * @param revision the group's first revision, which is above all that it had before
+     */
+    record Recreate(
+            GroupId group, long after, List<NodeId> voters, List<NodeId> learners, long revision)
+            implements PlacementChange {}
+
     /** The kinds of changes. Never reorder: constants are stored by ordinal. */
     enum Kind {
         BEGIN_MOVE,
@@ -88,7 +106,9 @@ public sealed interface PlacementChange {
         SWITCHOVER,
         MOVE_RING,
         CANCEL_SWITCHOVER,
-        DELETE_PARTITIONS
+        DELETE_PARTITIONS,
+        MARK_LOST,
+        RECREATE
     }
 
     default void write(RowWriter to) {
@@ -128,6 +148,11 @@ public sealed interface PlacementChange {
             case SetPaused it -> to.choice(Kind.SET_PAUSED).flag(it.isPaused);
             case SetVoters it -> to.choice(Kind.SET_VOTERS).varint(it.voters);
             case DeletePartitions it -> to.choice(Kind.DELETE_PARTITIONS).varint(it.keyspace);
+            case MarkLost it -> to.choice(Kind.MARK_LOST).varint(it.group.value()).varint(it.after);
+            case Recreate it -> {
+                to.choice(Kind.RECREATE).varint(it.group.value()).varint(it.after);
+                to.list(it.voters, to::node).list(it.learners, to::node).varint(it.revision);
+            }
         }
     }
 
@@ -166,6 +191,14 @@ public sealed interface PlacementChange {
             case SET_PAUSED -> new SetPaused(from.flag());
             case SET_VOTERS -> new SetVoters(from.intVarint());
             case DELETE_PARTITIONS -> new DeletePartitions(from.intVarint());
+            case MARK_LOST -> new MarkLost(new GroupId(from.intVarint()), from.varint());
+            case RECREATE ->
+                    new Recreate(
+                            new GroupId(from.intVarint()),
+                            from.varint(),
+                            from.list(from::node),
+                            from.list(from::node),
+                            from.varint());
         };
     }
 }

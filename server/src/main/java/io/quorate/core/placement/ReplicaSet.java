@@ -15,7 +15,8 @@ import java.util.TreeSet;
  * Where a placed group is meant to live. The group's own log says where it does.
  *
  * @param copies how many replicas the group should have in each site
- * @param replicas their ids, with the one that is leaving and without the one that is joining
+ * @param replicas their ids, with the one that is leaving and without the one that is joining. A
+ *     group that is recorded as lost has none
  * @param learners those of them that have no vote, as in a standby site
  * @param switchovers the count that the group's membership has once it has these voters
  * @param moves how many moves and switchovers have begun. The open move has this number
@@ -169,10 +170,32 @@ public record ReplicaSet(
                 from.optional(() -> ReplicaMove.read(from)));
     }
 
+    /** The set of a group whose data is lost. No node holds or serves such a group. */
+    public ReplicaSet lost() {
+        return new ReplicaSet(
+                copies, new TreeSet<>(), new TreeSet<>(), 0, moves + 1, Optional.empty());
+    }
+
+    /** The set of a lost group that begins again with these members. */
+    public ReplicaSet on(Members founders) {
+        return new ReplicaSet(
+                copies, founders.ids(), founders.learners(), 0, moves + 1, Optional.empty());
+    }
+
+    /** Whether the group is recorded as lost. */
+    public boolean isLost() {
+        return replicas.isEmpty();
+    }
+
+    /** Whether no member of the cluster holds a replica. */
+    public boolean hasNoReplicaIn(Members cluster) {
+        return !cluster.isEmpty() && Collections.disjoint(nodes(), cluster.ids());
+    }
+
     /** Whether half or more of the voters are on nodes that were removed from the cluster. */
-    public boolean isLost(Members cluster) {
+    public boolean hasNoMajorityIn(Members cluster) {
         SortedSet<NodeId> left = NodeId.nodesOf(voters());
         left.retainAll(cluster.ids());
-        return 2 * left.size() <= voters().size();
+        return !cluster.isEmpty() && 2 * left.size() <= voters().size();
     }
 }

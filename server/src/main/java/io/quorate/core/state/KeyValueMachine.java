@@ -20,6 +20,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.LostGroups;
 import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
@@ -253,6 +254,11 @@ public final class KeyValueMachine {
      */
     public long revisionMark() {
         return keepsMarks() ? Math.max(marks.highest(), revision()) : 0;
+    }
+
+    /** The high-water mark of a keyspace's name; 0 if it has none. Only group 1 knows it. */
+    public long revisionMark(String keyspace) {
+        return marks.of(keyspace);
     }
 
     /** Whether group 1 must be told of a revision of a keyspace's group. Only group 1 knows it. */
@@ -611,6 +617,8 @@ public final class KeyValueMachine {
 
     private Outcome delete(Command.DeleteKeyspace delete) {
         if (keepsMarks()) directory.leaveMark(delete.keyspace(), pending.revision() + 1);
+        if (version.now() >= ClusterVersion.WITH_SAFE_RECOVERY)
+            directory.update(it -> LostGroups.beforeDeletion(it, delete.keyspace(), members.now()));
         return directory.delete(delete, this::nextRevision);
     }
 

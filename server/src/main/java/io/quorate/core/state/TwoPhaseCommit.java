@@ -61,10 +61,14 @@ record TwoPhaseCommit(
     Outcome apply(Command.TxnStep step, StoreBatch batch) {
         switch (step) {
             case Command.Prepare prepare -> {
-                return prepare(prepare);
+                return txns.isOrphan(prepare.id()) ? NOTHING : prepare(prepare);
             }
             case Command.Decide decide -> decide(decide, batch);
-            case Command.Finish(TxnId id) -> finish(id, batch);
+            case Command.Finish(TxnId id) -> {
+                if (!txns.isOrphan(id) || txns.termination(id.coordinator()).isCommitted(id))
+                    finish(id, batch);
+            }
+            case Command.Terminate terminate -> txns.terminate(terminate);
             case Command.Close close -> close(close);
             case Command.Release(GroupId coordinator, OpenTxns open) ->
                     txns.release(coordinator, open);

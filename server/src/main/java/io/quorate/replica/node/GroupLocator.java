@@ -1,6 +1,7 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.placement.PlacementHost;
 import io.quorate.replica.txn.TxnPeers;
@@ -18,6 +19,11 @@ record GroupLocator(
         Map<GroupId, ManagedGroup> groups,
         PlacementHost host)
         implements TxnPeers {
+
+    @Override
+    public Directory directory() {
+        return reconciler.directory();
+    }
 
     @Override
     public boolean isPlaced(GroupId group) {

@@ -257,7 +257,7 @@ public final class PlacementReconciler {
                                                 isDeleted(its)
                                                         || its.placed()
                                                                 .orElseThrow()
-                                                                .isLost(cluster)));
+                                                                .hasNoMajorityIn(cluster)));
     }
 
     private boolean isDeleted(KeyspaceLocation location) {

@@ -48,6 +48,11 @@ public final class ReadServer {
         return engine.leads() ? Optional.empty() : engine.leader();
     }
 
+    /** Whether the group never had a revision. A client then has it from a history that is lost. */
+    boolean hasSkipped(long revision) {
+        return state.jumps().readableFrom(revision) != revision;
+    }
+
     boolean hasLocks() {
         return state.txns().hasLocks();
     }

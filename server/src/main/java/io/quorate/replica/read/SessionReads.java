@@ -78,6 +78,10 @@ final class SessionReads {
      */
     void submit(long nowNanos, ReplicaInput.ReadSession read) {
         ReplicaPosition here = server.position();
+        if (here.epoch() == read.floor().epoch() && server.hasSkipped(read.floor().revision())) {
+            read.callback().failed(new Failure.OtherEpoch(read.floor(), here.reached()));
+            return;
+        }
         if (here.reached().hasReached(read.floor())) {
             server.serve(read.callback(), here);
         } else if (here.reached().isOfLaterEpochThan(read.floor())) {

@@ -94,16 +94,14 @@ record Reports(
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
-    /**
-     * The source of a placed group; empty if no node has opened one of the replicas that are left.
-     */
+    /** The source of a placed group; empty if none of the replicas that are left has its data. */
     private Optional<PromotionPlan.Source> source(
             GroupId group, ReplicaSet before, ReplicaSet left, long epoch) {
         List<NodeId> open =
                 left.replicas().stream()
                         .filter(replica -> cut(replica, group).isPresent())
                         .toList();
-        if (open.isEmpty()) return Optional.empty();
+        if (open.isEmpty() || areEmptyCopies(group, before, open)) return Optional.empty();
         SortedSet<NodeId> gone = before.holders();
         gone.removeAll(left.replicas());
         var members =
@@ -115,6 +113,25 @@ record Reports(
                         left.switchovers(),
                         epoch);
         return Optional.of(source(group, ableToLead(group, open), Optional.of(members)));
+    }
+
+    /**
+     * Whether the replicas that are left have never received the group's data. If most of its
+     * founders are among them, the group has none, and may go on.
+     */
+    private boolean areEmptyCopies(GroupId group, ReplicaSet before, List<NodeId> open) {
+        // A switchover gives the votes to replicas that began as learners.
+        boolean hasSwitched = before.switchovers() > 0 && !before.learners().isEmpty();
+        long founders =
+                open.stream()
+                        .filter(
+                                its ->
+                                        !hasSwitched
+                                                && its.replicaNumber() == 0
+                                                && before.voters().contains(its))
+                        .count();
+        return 2 * founders <= Math.max(before.copies(), before.voters().size())
+                && open.stream().allMatch(its -> byNode.get(its.node()).index(group) == 0);
     }
 
     /**

@@ -171,6 +171,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
 
     private Optional<String> whyTooSmall(String site, int size) {
         for (KeyspaceLocation location : context.host.directory().locations()) {
+            if (location.isLost()) continue;
             int copies =
                     location.ring()
                             .map(ring -> ring.goal().settings().copies())

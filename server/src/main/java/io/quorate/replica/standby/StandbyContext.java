@@ -2,7 +2,6 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -11,7 +10,6 @@ import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.GroupReplica;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -77,11 +75,7 @@ final class StandbyContext {
 
     /** All consensus groups: group 1, and those that the keyspace directory lists. */
     static List<GroupId> groupsOf(Directory directory) {
-        List<GroupId> all = new ArrayList<>(List.of(GroupId.FIRST));
-        for (KeyspaceLocation it : directory.locations()) {
-            if (it.ring().isEmpty()) all.add(it.group());
-        }
-        return all;
+        return directory.consensusGroups();
     }
 
     /** The nodes of a site that hold a group, without one that a move is filling. */

@@ -39,6 +39,7 @@ public final class StandbyDriver {
     private final StandbyHost host;
     private final SiteMonitor monitor;
     private final SiteRecorder recorder;
+    private final LossRecorder losses;
     private final PromotionAcceptor acceptor;
     private final SiteInspector inspector;
     private final RelayRouter router;
@@ -66,6 +67,7 @@ public final class StandbyDriver {
         context = new StandbyContext(config, host);
         monitor = new SiteMonitor(context);
         recorder = new SiteRecorder(context, monitor);
+        losses = new LossRecorder(context);
         PromotionState state = stored.pending(config.self()).isPresent() ? stored.cut() : stored;
         acceptor = new PromotionAcceptor(context, monitor, state);
         inspector = new SiteInspector(context, monitor, acceptor);
@@ -183,6 +185,7 @@ public final class StandbyDriver {
         promotion.ifPresent(coordinator -> coordinator.tick(nowNanos));
         promotion = promotion.filter(coordinator -> !coordinator.hasEnded());
         updateSite(nowNanos);
+        if (isActive) losses.tick(acceptor.state().plan());
         if (!areSitesUsed) return;
         router.tick(nowNanos);
         if (isActive) recorder.tick();

@@ -2,6 +2,7 @@ package io.quorate.replica.txn;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -102,6 +103,7 @@ public final class TxnDriver {
     private final SortedMap<GroupId, Group> groups = new TreeMap<>();
     private final TxnExchange exchange;
     private final TxnPlanner planner;
+    private final TerminationPlanner terminations;
     private final ArrayDeque<Caller> callers = new ArrayDeque<>();
     private final Map<TxnId, Long> firstSeenNanos = new TreeMap<>();
     private long openBytes;
@@ -118,7 +120,8 @@ public final class TxnDriver {
             Predicate<GroupId> isDeleted,
             TxnPeers peers) {
         this.exchange = new TxnExchange(this.new LocalReplicas(), peers);
-        this.planner = new TxnPlanner(exchange, this::hasEnded);
+        this.terminations = new TerminationPlanner(exchange, peers::directory);
+        this.planner = new TxnPlanner(exchange, this::hasEnded, terminations);
         this.clock = clock;
         this.mailboxes = mailboxes;
         this.isDeleted = isDeleted;
@@ -144,16 +147,21 @@ public final class TxnDriver {
     public ReplicaInput.Write begin(GroupId coordinator, ReplicaInput.Write write) {
         Group group = groups.get(coordinator);
         if (group == null) return write;
-        Optional<Failure> refusal = group.engine.leads() ? whyNotBegin(group) : Optional.empty();
+        Optional<Failure> refusal =
+                group.engine.leads() ? whyNotBegin(coordinator, group) : Optional.empty();
         return new ReplicaInput.Write(write.command(), new Beginning(group, write, refusal));
     }
 
-    private Optional<Failure> whyNotBegin(Group group) {
+    private boolean hasLoggedLosses(GroupId id, Group group) {
+        return terminations.isCurrent(id, new TxnState.Local(group.state, id));
+    }
+
+    private Optional<Failure> whyNotBegin(GroupId id, Group group) {
         if (group.pausedUntilNanos.stream().anyMatch(until -> clock.getAsLong() - until < 0))
             return Optional.of(Failure.Overloaded.BACKUP);
         long bytes =
                 openBytes + groups.values().stream().mapToLong(its -> its.beginningBytes).sum();
-        return bytes >= OPEN_BYTES_MAX
+        return bytes >= OPEN_BYTES_MAX || !hasLoggedLosses(id, group)
                 ? Optional.of(new Failure.Overloaded("open transactions"))
                 : Optional.empty();
     }
@@ -186,6 +194,7 @@ public final class TxnDriver {
                 case Command.Prepare prepare when makesRoom(group, prepare.id(), encoded.size()) ->
                         propose(new TxnPlanner.Step(id, prepare.id(), prepare));
                 case Command.Finish finish -> propose(new TxnPlanner.Step(id, finish.id(), finish));
+                case Command.Terminate terminate -> propose(TerminationPlanner.step(id, terminate));
                 case null, default -> {}
             }
         }
@@ -205,9 +214,10 @@ public final class TxnDriver {
     /** Runs the due steps, and returns when to run again. Called after each scheduler pass. */
     public long run(long nowNanos) {
         boolean isIdle = callers.isEmpty() && firstSeenNanos.isEmpty() && exchange.isIdle();
-        for (Group group : groups.values()) {
+        for (Map.Entry<GroupId, Group> held : groups.entrySet()) {
+            Group group = held.getValue();
             TxnTable txns = group.state.txns();
-            isIdle &= txns.isIdle();
+            isIdle &= txns.isIdle() && hasLoggedLosses(held.getKey(), group);
             isDue |= txns.version() != group.seenVersion;
             group.seenVersion = txns.version();
         }
@@ -229,6 +239,7 @@ public final class TxnDriver {
             Group group = groups.get(id);
             if (!group.isTrusted.getAsBoolean()) continue;
             for (Transaction txn : group.state.txns().coordinated()) advance(nowNanos, txn);
+            if (isTick) terminate(id, group);
             if (!group.engine.leads()) continue;
             if (isTick && areAllAnswered) close(group);
             Predicate<PartState> worthIt = part -> isTick || part instanceof PartState.Prepared;
@@ -273,9 +284,17 @@ public final class TxnDriver {
         boolean isOverdue = leads && age(nowNanos, txn.id()) >= VOTE_NANOS_MAX;
         for (TxnPlanner.Step step : planner.next(txn, isOverdue)) {
             propose(step);
-            if (leads) exchange.request(step);
+            if (leads) exchange.request(txn.id().coordinator(), step);
         }
         if (leads) awaitParticipants(txn);
+    }
+
+    /** Proposes the steps that end the transactions of lost coordinators. */
+    private void terminate(GroupId id, Group group) {
+        for (TxnPlanner.Step step : terminations.steps(id, group.state.txns())) {
+            propose(step);
+            if (group.engine.leads()) exchange.request(id, step);
+        }
     }
 
     /** Asks the participants on other nodes for their votes, and then for their results. */
@@ -311,6 +330,8 @@ public final class TxnDriver {
     private void propose(TxnPlanner.Step step) {
         Group group = groups.get(step.group());
         if (group == null || !group.engine.leads()) return;
+        if (step.command() instanceof Command.Terminate
+                && group.state.clusterVersion() < ClusterVersion.WITH_SAFE_RECOVERY) return;
         StepName name = step.name();
         if (group.ended.contains(name) || !group.proposed.add(name)) return;
         Bytes command = CommandCodec.encode(step.command());

@@ -109,7 +109,7 @@ final class TxnExchange {
         Optional<TxnState> local =
                 replicas.state(group).map(its -> new TxnState.Local(its, reader));
         Optional<TxnView> view = find(reader, group).flatMap(link -> link.view);
-        return view.isPresent() && view.get().index() > local.map(TxnState::index).orElse(-1L)
+        return view.isPresent() && local.map(view.get()::isNewerThan).orElse(true)
                 ? Optional.of(view.get())
                 : local;
     }
@@ -165,14 +165,18 @@ final class TxnExchange {
             awaited(id.coordinator(), other).ifPresent(link -> link.wanted.add(id.number()));
     }
 
-    /** Like {@link #await}, and asks a participant to take a step. */
-    void request(TxnPlanner.Step step) {
-        awaited(step.txn().coordinator(), step.group()).ifPresent(link -> link.steps.add(step));
+    /** Like {@link #await}, and asks another group to take a step. */
+    void request(GroupId local, TxnPlanner.Step step) {
+        awaited(local, step.group()).ifPresent(link -> link.steps.add(step));
     }
 
     /** Takes an update for a replica on this node. */
     void receive(long nowNanos, GroupId local, NodeId from, TxnUpdate update) {
         Link link = links.computeIfAbsent(new Pair(local, update.source()), _ -> new Link());
+        // A group that was lost begins its log again, so indexes count only in one generation.
+        int generation = link.view.map(TxnView::generation).orElse(0);
+        if (update.view().generation() < generation) return;
+        if (update.view().generation() > generation) link.view = Optional.empty();
         link.usedNanos = nowNanos;
         if (link.view.isEmpty() || update.view().index() > link.view.get().index())
             link.view = Optional.of(update.view());

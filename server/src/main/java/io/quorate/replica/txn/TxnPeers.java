@@ -1,12 +1,16 @@
 package io.quorate.replica.txn;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 
 import java.util.List;
 
 /** How two-phase commit reaches the groups whose leaders may lack each other's replicas. */
 public interface TxnPeers {
+
+    /** The newest directory that this node has seen. */
+    Directory directory();
 
     boolean isPlaced(GroupId group);
 

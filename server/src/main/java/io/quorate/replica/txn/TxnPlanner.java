@@ -11,6 +11,7 @@ import io.quorate.core.command.OutcomeCodec;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.TxnPart;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.txn.PartState;
 import io.quorate.core.state.txn.Transaction;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,9 +47,13 @@ final class TxnPlanner {
 
     private final TxnExchange states;
     private final Predicate<GroupId> hasEnded;
+    private final TerminationPlanner terminations;
+    private final Supplier<Directory> directory;
     private long resultBytesRead;
 
-    TxnPlanner(TxnExchange states, Predicate<GroupId> hasEnded) {
+    TxnPlanner(TxnExchange states, Predicate<GroupId> hasEnded, TerminationPlanner terminations) {
+        this.terminations = terminations;
+        this.directory = terminations.directory();
         this.states = states;
         this.hasEnded = hasEnded;
     }
@@ -104,11 +110,13 @@ final class TxnPlanner {
             int keyspace = part.keys().findFirst().map(Keys::keyspace).orElse(0);
             return abort(txn, new Rejection.UnknownKeyspace(keyspace));
         }
-        if (isOverdue) return abort(txn, new Rejection.TxnTimedOut(part.group()));
+        if (isOverdue || directory.get().isLost(part.group()))
+            return abort(txn, new Rejection.TxnTimedOut(part.group()));
         var prepare =
                 new Command.Prepare(txn.id(), txn.caller(), part, txn.txn().writersBeside(part));
         return state(part.group(), txn.id())
                 .filter(state -> mayVote(state, txn))
+                .filter(state -> terminations.isCurrent(part.group(), state))
                 .map(_ -> new Step(part.group(), txn.id(), prepare));
     }
 
@@ -135,12 +143,16 @@ final class TxnPlanner {
     /**
      * Whether a participating group has applied its part of a transaction. Also true if the group
      * has since dropped its record of the transaction or was deleted: both happen only after the
-     * transaction is complete.
+     * transaction is complete. A lost group will never apply its part, so nothing waits for it.
      */
     private boolean hasFinished(GroupId group, TxnId id) {
         return part(group, id).filter(Vote.Finished.class::isInstance).isPresent()
                 || state(group, id).filter(state -> state.hasReleased(id)).isPresent()
-                || hasEnded.test(group);
+                || isGone(group);
+    }
+
+    private boolean isGone(GroupId group) {
+        return hasEnded.test(group) || directory.get().isLost(group);
     }
 
     /** Whether a transaction is aborted, or is committed and finished by all its groups. */
@@ -159,7 +171,7 @@ final class TxnPlanner {
     }
 
     private boolean hasResults(GroupId group, TxnId id) {
-        return part(group, id).isEmpty() || hasEnded.test(group) || states.hasResults(group, id);
+        return part(group, id).isEmpty() || isGone(group) || states.hasResults(group, id);
     }
 
     /**
@@ -223,12 +235,16 @@ final class TxnPlanner {
     /**
      * If this node knows that transaction {@code id} is closed, returns the transactions that its
      * coordinator still has open with {@code participant}. Otherwise returns empty. A transaction
-     * is closed once it is aborted, or finished by every group.
+     * is closed once it is aborted, or finished by every group. If its coordinator was lost since,
+     * only the {@link TerminationPlanner} can end it.
      */
     private Optional<OpenTxns> openIfClosed(TxnId id, GroupId participant) {
-        if (hasEnded.test(id.coordinator())) return Optional.of(OpenTxns.NONE);
+        int losses = directory.get().placement().lossesOf(id.coordinator());
+        if (id.generation() < losses) return Optional.empty();
+        if (hasEnded.test(id.coordinator()))
+            return Optional.of(losses == 0 ? OpenTxns.NONE : OpenTxns.noneOf(losses));
         return states.state(id.coordinator(), participant)
-                .filter(its -> its.hasClosed(id))
+                .filter(its -> its.generation() == id.generation() && its.hasClosed(id))
                 .map(TxnState::open);
     }
 

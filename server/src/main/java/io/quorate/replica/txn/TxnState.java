@@ -1,6 +1,7 @@
 package io.quorate.replica.txn;
 
 import io.quorate.core.command.OpenTxns;
+import io.quorate.core.command.Termination;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
@@ -33,6 +34,23 @@ sealed interface TxnState permits TxnState.Local, TxnView {
 
     /** The group's transactions that the reader must still remember. */
     OpenTxns open();
+
+    /** The {@linkplain TxnId#generation generation} of the group's own transactions. */
+    int generation();
+
+    /** What the group knows of the transactions of each group that was lost. */
+    SortedMap<GroupId, Termination> terminations();
+
+    default Termination termination(GroupId coordinator) {
+        return terminations().getOrDefault(coordinator, Termination.NONE);
+    }
+
+    /** Compares two states of one group. A group that was lost begins its log again. */
+    default boolean isNewerThan(TxnState other) {
+        return generation() == other.generation()
+                ? index() > other.index()
+                : generation() > other.generation();
+    }
 
     /** The state of a replica on this node. */
     record Local(KeyValueMachine state, GroupId reader) implements TxnState {
@@ -72,6 +90,16 @@ sealed interface TxnState permits TxnState.Local, TxnView {
             return state.txns().openFor(reader);
         }
 
+        @Override
+        public int generation() {
+            return state.txns().generation();
+        }
+
+        @Override
+        public SortedMap<GroupId, Termination> terminations() {
+            return state.txns().terminations();
+        }
+
         /** A copy for another node. */
         TxnView view() {
             SortedMap<Long, Vote> votes = new TreeMap<>();
@@ -84,7 +112,8 @@ sealed interface TxnState permits TxnState.Local, TxnView {
                     rightsVersion(),
                     votes,
                     state.txns().released(reader),
-                    open());
+                    open(),
+                    new TreeMap<>(terminations()));
         }
     }
 }

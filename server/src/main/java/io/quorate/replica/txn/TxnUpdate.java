@@ -2,6 +2,7 @@ package io.quorate.replica.txn;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Termination;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.txn.TxnTable;
@@ -43,6 +44,7 @@ public record TxnUpdate(
                         + view.released().open().size()
                         + view.open().open().size()
                         + results.size();
+        for (Termination its : view.terminations().values()) items += 1 + its.committed().size();
         int payloads = results.values().stream().mapToInt(TxnTable.Results::bytes).sum();
         if (request.isPresent()) {
             items += request.get().steps().size() + request.get().results().size();

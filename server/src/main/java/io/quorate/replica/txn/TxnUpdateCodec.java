@@ -1,15 +1,19 @@
 package io.quorate.replica.txn;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.OpenTxns;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.OutcomeCodec;
+import io.quorate.core.command.Termination;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -43,6 +47,9 @@ public final class TxnUpdateCodec {
                         to.varint(number)
                                 .list(its.outcomes(), outcome -> OutcomeCodec.write(to, outcome))
                                 .varint(its.bytes()));
+        // Only a cluster of version 10 has terminations, so an older member never gets this field.
+        if (!view.terminations().isEmpty())
+            to.map(view.terminations(), (group, its) -> its.write(to.varint(group.value())));
         return to.done();
     }
 
@@ -60,24 +67,33 @@ public final class TxnUpdateCodec {
     }
 
     private static TxnUpdate update(RowReader from) {
-        return new TxnUpdate(
-                new GroupId(from.intVarint()),
-                from.optional(from::node),
-                new TxnView(
-                        from.varint(),
-                        from.intVarint(),
-                        from.varint(),
-                        from.map(from::varint, () -> vote(from)),
-                        OpenTxns.read(from),
-                        OpenTxns.read(from)),
+        var source = new GroupId(from.intVarint());
+        Optional<NodeId> leader = from.optional(from::node);
+        long index = from.varint();
+        int clusterVersion = from.intVarint();
+        long rightsVersion = from.varint();
+        SortedMap<Long, Vote> votes = from.map(from::varint, () -> vote(from));
+        OpenTxns released = OpenTxns.read(from);
+        OpenTxns open = OpenTxns.read(from);
+        Optional<TxnUpdate.Request> request =
                 from.optional(
                         () ->
                                 new TxnUpdate.Request(
                                         from.list(from::sized),
-                                        new TreeSet<>(from.list(from::varint)))),
+                                        new TreeSet<>(from.list(from::varint))));
+        SortedMap<Long, TxnTable.Results> results =
                 from.map(
                         from::varint,
-                        () -> new TxnTable.Results(OutcomeCodec.readAll(from), from.intVarint())));
+                        () -> new TxnTable.Results(OutcomeCodec.readAll(from), from.intVarint()));
+        SortedMap<GroupId, Termination> terminations =
+                from.isAtEnd()
+                        ? new TreeMap<>()
+                        : from.map(
+                                () -> new GroupId(from.intVarint()), () -> Termination.read(from));
+        var view =
+                new TxnView(
+                        index, clusterVersion, rightsVersion, votes, released, open, terminations);
+        return new TxnUpdate(source, leader, view, request, results);
     }
 
     private static Vote vote(RowReader from) {

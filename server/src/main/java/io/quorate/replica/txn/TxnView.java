@@ -1,7 +1,9 @@
 package io.quorate.replica.txn;
 
 import io.quorate.core.command.OpenTxns;
+import io.quorate.core.command.Termination;
 import io.quorate.core.command.TxnId;
+import io.quorate.core.engine.GroupId;
 
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,8 +22,14 @@ public record TxnView(
         long rightsVersion,
         SortedMap<Long, Vote> votes,
         OpenTxns released,
-        OpenTxns open)
+        OpenTxns open,
+        SortedMap<GroupId, Termination> terminations)
         implements TxnState {
+
+    @Override
+    public int generation() {
+        return TxnId.generationOf(open.through());
+    }
 
     @Override
     public Optional<Vote> vote(TxnId id) {

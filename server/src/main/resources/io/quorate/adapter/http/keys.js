@@ -37,6 +37,7 @@ function share(of, max) {
 
 function figures(keyspace) {
   const {keys, bytes, keysMax, bytesMax} = keyspace;
+  if (keys === undefined) return element("small", "", keyspace.lost ? "lost" : "size unknown");
   const line = element("small");
   line.append(counted(keys, "key") + (keysMax ? ` of ${whole(keysMax)}` : "")
     + " · " + size(bytes) + (bytesMax ? ` of ${size(bytesMax)}` : ""));
@@ -50,8 +51,9 @@ function keyspaceItem(keyspace) {
   button.dataset.name = keyspace.name;
   if (keyspace.name === chosen) button.setAttribute("aria-current", "true");
   button.append(element("span", "name", keyspace.name), figures(keyspace));
-  if (keyspace.keysMax) button.append(share(keyspace.keys, keyspace.keysMax));
-  else if (keyspace.bytesMax) button.append(share(keyspace.bytes, keyspace.bytesMax));
+  const hasSize = keyspace.keys !== undefined;
+  if (hasSize && keyspace.keysMax) button.append(share(keyspace.keys, keyspace.keysMax));
+  else if (hasSize && keyspace.bytesMax) button.append(share(keyspace.bytes, keyspace.bytesMax));
   button.addEventListener("click", () => choose(keyspace.name));
   item.append(button);
   return item;

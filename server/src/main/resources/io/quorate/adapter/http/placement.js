@@ -11,7 +11,8 @@ function role({replicas, learners, leader, move}, id) {
   return (leader === id ? "leader" : follower) + (move?.from === id ? ", leaving" : "");
 }
 
-function note({move, obstacle, bytes}) {
+function note({replicas, move, obstacle, bytes}) {
+  if (!replicas && !move && !obstacle) return "lost: see kvctl keyspace recover";
   if (obstacle || !move) return obstacle ?? "";
   const copied = move.stage === "copying" ? `, ${mebibytes(move.bytes)} of ${mebibytes(bytes)}` : "";
   return `${move.reason}: ${move.stage}${copied}`;

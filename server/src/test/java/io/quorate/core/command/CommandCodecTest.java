@@ -11,6 +11,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion.ApplyRules;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 // Most of the time goes into stack traces, which are short on a thread of their own.
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -117,6 +119,8 @@ class CommandCodecTest {
                     new Command.Compact(1),
                     new Command.SkipRevisions(302),
                     new Command.RecordRevision("shop", 302),
+                    new Command.Terminate(
+                            new GroupId(3), new Termination(1, new TreeSet<>(List.of(7L))), true),
                     load(new LoadStep.Begin()),
                     load(
                             new LoadStep.BaseKeys(
@@ -311,7 +315,7 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && (at == 1 ? b <= 52 || b == 62 : b <= 31))
+                    } else if (at > 0 && (at == 1 ? b <= 52 || b == 56 || b == 62 : b <= 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }

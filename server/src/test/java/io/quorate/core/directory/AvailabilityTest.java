@@ -11,6 +11,7 @@ import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Zones;
 
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,13 @@ final class AvailabilityTest {
                 group.ofStop(ids("2")));
         assertTrue(group.ofStop(ids("1")).isSafe());
         assertFalse(group.ofChange(voters("123"), to("13")).isSafe());
+    }
+
+    @Test
+    void aPlacedGroupWhoseMembersWereRemovedHoldsUpNoOtherChange() {
+        ReplicaSet lost = ReplicaSet.of(1, voters("3"));
+        assertFalse(leaderless("3", 0, "12").ofChange(lost, voters("123"), to("12")).isSafe());
+        assertTrue(leaderless("3", 0, "12").ofChange(lost, voters("12"), to("124")).isSafe());
     }
 
     @Test

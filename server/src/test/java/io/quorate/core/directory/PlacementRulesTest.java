@@ -256,4 +256,35 @@ final class PlacementRulesTest {
         assertEquals(Optional.empty(), set().move());
         assertTrue(directory.placement().lastReplica() > 1_000);
     }
+
+    @Test
+    void aLostGroupHasNoReplicasUntilItBeginsAgainWithNewOnes() {
+        assertRefused(
+                "the group is not lost",
+                new PlacementChange.Recreate(GROUP, 0, List.of(N1), List.of(), 7));
+        apply(move(0, N1, N4), new PlacementChange.MarkLost(GROUP, 0));
+        assertFalse(directory.isLost(GROUP));
+
+        apply(new PlacementChange.MarkLost(GROUP, 1));
+        assertTrue(directory.isLost(GROUP));
+        assertEquals(List.of(), new Roster(directory, N4).replicas());
+        assertEquals(List.of(GroupId.FIRST), directory.consensusGroups());
+        assertRefused("group 2 is lost: see 'kvctl keyspace recover'", move(2, N1, N4));
+
+        var recreate = new PlacementChange.Recreate(GROUP, 2, List.of(N1, N4), List.of(), 7);
+        apply(recreate);
+        assertEquals(
+                List.of(N1.replica(2), N4.replica(3)),
+                List.copyOf(directory.replicasOf(GROUP).orElseThrow().voters()));
+        assertEquals(Map.of(GROUP, 1), directory.placement().losses());
+        assertRefused("the group is not lost", recreate);
+    }
+
+    @Test
+    void aDeletionRecordsTheLossOnlyOfAGroupWithoutAMajority() {
+        assertEquals(
+                directory, LostGroups.beforeDeletion(directory, 2, voters(List.of(N1), N2, N3)));
+        Directory next = LostGroups.beforeDeletion(directory, 2, voters(List.of(N1, N2), N3));
+        assertEquals(Map.of(GROUP, 1), next.without(2).placement().losses());
+    }
 }

@@ -96,6 +96,14 @@ final class PromotionReportsTest {
     }
 
     @Test
+    void aReplicaThatHasReceivedNothingIsNoSource() {
+        report(W1, 9, 0, W1, W2.replica(7));
+        report(W2, 9, 0, W1, W2.replica(7));
+
+        assertEquals(Set.of(GroupId.FIRST), promotion().plan(1).sources().keySet());
+    }
+
+    @Test
     void aRecoveryWaitsForEveryMemberThatIsNotLost() {
         report(W1, 9, 5, W1, W2, W3);
         report(W2, 9, 5, W1, W2, W3);

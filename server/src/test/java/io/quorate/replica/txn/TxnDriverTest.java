@@ -19,14 +19,21 @@ import io.quorate.core.access.Grant;
 import io.quorate.core.access.Right;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.OpenTxns;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Route;
 import io.quorate.core.command.TxnId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.PlacementRules;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.state.TxnGroups;
+import io.quorate.core.state.txn.TxnTable;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
@@ -56,6 +63,7 @@ final class TxnDriverTest {
     private final Set<GroupId> stalled = new TreeSet<>();
     private final Set<GroupId> untrusted = new TreeSet<>();
     private final Set<GroupId> ended = new TreeSet<>();
+    private Directory directory = a.state.directory();
     private TxnDriver driver = driverLeading(groups.all());
     private long now;
 
@@ -239,6 +247,81 @@ final class TxnDriverTest {
         assertEndsWith(Optional.empty());
     }
 
+    /** Adds a placed group that this node does not hold. Its transaction is prepared in b and c. */
+    private TxnId prepareForPlacedCoordinator() {
+        var route =
+                Route.InGroup.placedOn(EngineKind.RAFT, 1, List.of(new NodeId("n9")), List.of());
+        directory = directory.with(directory.locations().getFirst().keyspace(), route);
+        var id = new TxnId(directory.last(), 1);
+        b.apply(
+                new Command.Prepare(
+                        id, Caller.ANONYMOUS, b.writes("1"), List.of(id.coordinator(), c.id)));
+        c.apply(
+                new Command.Prepare(
+                        id, Caller.ANONYMOUS, c.writes("1"), List.of(id.coordinator(), b.id)));
+        return id;
+    }
+
+    private void lose(GroupId group) {
+        directory =
+                PlacementRules.apply(
+                        new PlacementChange.MarkLost(group, 0), directory, Members.NONE);
+    }
+
+    private void assertParticipantsEndWith(Optional<String> value) {
+        run(500);
+        for (TxnGroups.Group group : List.of(b, c)) {
+            assertEquals(value, group.get("k"));
+            assertTrue(group.state.txns().isIdle());
+        }
+        assertEquals(
+                Set.of(),
+                TxnTable.torn(
+                        Map.of(b.id, b.state.txns().checksums(), c.id, c.state.txns().checksums()),
+                        _ -> false));
+    }
+
+    @Test
+    void aParticipantCommitsWhatAnotherAppliedBeforeTheCoordinatorWasLostAndDeleted() {
+        TxnId id = prepareForPlacedCoordinator();
+        c.apply(new Command.Finish(id));
+        lose(id.coordinator());
+        ended.add(id.coordinator());
+        assertParticipantsEndWith(Optional.of("1"));
+    }
+
+    @Test
+    void aParticipantAbortsOnlyWhenNoOtherCanStillApplyAStepOfTheLostCoordinator() {
+        TxnId id = prepareForPlacedCoordinator();
+        stalled.add(c.id);
+        lose(id.coordinator());
+        run(500);
+        assertTrue(b.state.txns().hasLocks());
+
+        c.apply(new Command.Finish(id));
+        stalled.clear();
+        assertParticipantsEndWith(Optional.of("1"));
+    }
+
+    @Test
+    void aLateStepOfALostCoordinatorHasNoEffect() {
+        TxnId id = prepareForPlacedCoordinator();
+        lose(id.coordinator());
+        while (!c.state.txns().isOrphan(id)) run(1);
+        c.apply(new Command.Finish(id));
+        assertParticipantsEndWith(Optional.empty());
+    }
+
+    @Test
+    void aCoordinatorThatBeginsAgainReleasesNoPartOfItsLostHistory() {
+        TxnId id = prepareForPlacedCoordinator();
+        c.apply(new Command.Finish(id));
+        for (TxnGroups.Group group : List.of(b, c))
+            group.apply(new Command.Release(id.coordinator(), OpenTxns.noneOf(1)));
+        lose(id.coordinator());
+        assertParticipantsEndWith(Optional.of("1"));
+    }
+
     @Test
     void aParticipantAsksAnotherReplicaIfOneRespondsWithoutALeader() {
         var cutOff = new NodeId("n1");
@@ -248,6 +331,11 @@ final class TxnDriverTest {
                 driverLeading(
                         List.of(c),
                         new TxnPeers() {
+                            @Override
+                            public Directory directory() {
+                                return directory;
+                            }
+
                             @Override
                             public boolean isPlaced(GroupId group) {
                                 return true;
@@ -333,7 +421,12 @@ final class TxnDriverTest {
     }
 
     /** Every member holds every group, so no update is sent. */
-    private static final class NoPlacedGroups implements TxnPeers {
+    private final class NoPlacedGroups implements TxnPeers {
+        @Override
+        public Directory directory() {
+            return directory;
+        }
+
         @Override
         public boolean isPlaced(GroupId group) {
             return false;

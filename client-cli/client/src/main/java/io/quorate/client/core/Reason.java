@@ -126,7 +126,12 @@ public enum Reason {
     /** The sum of a counter does not fit into 64 bits. */
     OVERFLOW(RetryAction.NONE),
     /** The keyspace is being restored or imported, and serves nothing until that is finished. */
-    KEYSPACE_LOADING(RetryAction.NONE);
+    KEYSPACE_LOADING(RetryAction.NONE),
+    /**
+     * The keyspace, or a partition of it, has lost all its replicas. An operator must delete it, or
+     * begin it again.
+     */
+    KEYSPACE_LOST(RetryAction.NONE);
 
     private final RetryAction remedy;
 

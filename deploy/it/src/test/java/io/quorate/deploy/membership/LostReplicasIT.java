@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Placement;
@@ -19,7 +20,9 @@ import io.quorate.deploy.harness.TwoSites;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,6 +30,8 @@ import java.util.stream.Stream;
 @Timeout(300)
 @EmbeddedNodes
 class LostReplicasIT {
+
+    @TempDir private Path folder;
 
     /** Creates a keyspace with one key, and waits until every replica has that. */
     private static void create(LocalCluster cluster, KvClient client, String name, int copies) {
@@ -61,6 +66,92 @@ class LostReplicasIT {
         if (!from.equals(to))
             Eventually.holds(
                     () -> cluster.kvctl(0, "group", "move", group.keyspace(), from, to, "--wait"));
+    }
+
+    private static void assertLost(ProgramResult result, String name) {
+        assertTrue(
+                result.expect(3).toString().contains("kvctl keyspace recover " + name),
+                result::toString);
+    }
+
+    private static Keyspace listed(KvClient client, String name) {
+        return client.keyspaces().list().keyspaces().stream()
+                .filter(its -> its.name().equals(name))
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
+    void aGroupWhoseOnlyMemberIsRemovedIsLostUntilItBeginsAgain() {
+        try (var cluster = LocalCluster.started("removed", 3);
+                var client = LongTimeoutClient.of(cluster.node("n1").clientAddress())) {
+            KvdNode asked = cluster.node("n1");
+            client.placement().pause();
+            cluster.kvctl(0, "keyspace", "create", "users", "--partitions", "3", "--copies", "1");
+            for (String name : List.of("again", "gone")) {
+                create(cluster, client, name, 1);
+                Placement.Group made = client.placement().status().groups().getLast();
+                moveTo(cluster, made, made.replicas().getFirst(), "n3");
+            }
+            for (int i = 0; i < 30; i++)
+                client.exactlyOnce().keyspace("users").put(Bytes.utf8("k" + i), Bytes.EMPTY);
+            String session = " --session " + folder.resolve("session");
+            kvctl(asked, "put key new --keyspace again" + session).expect(0);
+            long revision = client.keyspaces().describe("again").header().revision();
+
+            cluster.node("n3").kill();
+            Eventually.holds(
+                    () ->
+                            assertTrue(
+                                    kvctl(asked, "group describe again")
+                                            .expect(3)
+                                            .toString()
+                                            .contains("no replica of group")));
+            Eventually.hasKnownOutcome(() -> kvctl(asked, "member remove n3 --force --wait"));
+            for (String name : List.of("users", "again", "gone")) {
+                Eventually.holds(
+                        () ->
+                                assertLost(
+                                        kvctl(asked, "range --prefix k --keyspace " + name), name));
+                assertEquals(Keyspace.Condition.LOST, listed(client, name).condition());
+            }
+            assertLost(kvctl(asked, "get key --consistency eventual --keyspace again"), "again");
+            assertLost(kvctl(asked, "group describe again"), "again");
+            kvctl(asked, "snapshot save " + folder.resolve("backup")).expect(3);
+            assertTrue(kvctl(asked, "health").expect(1).text().contains("(gone) is lost"));
+            kvctl(asked, "member add --learner n4=127.0.0.1:1 --dry-run").expect(0);
+            assertTrue(
+                    kvctl(asked, "keyspace delete gone")
+                            .expect(0)
+                            .text()
+                            .contains("unknown number"));
+
+            for (String name : List.of("users", "again")) {
+                kvctl(asked, "keyspace recover " + name).expect(1);
+                kvctl(asked, "keyspace recover " + name + " --accept-data-loss").expect(0);
+            }
+            long left = client.keyspaces().describe("users").keyspace().keys();
+            assertTrue(left > 0 && left < 30, () -> left + " keys are left");
+            assertTrue(client.keyspaces().describe("again").header().revision() > revision);
+            kvctl(asked, "get key --keyspace again").expect(1);
+            assertTrue(
+                    kvctl(asked, "get key --keyspace again" + session)
+                            .toString()
+                            .contains("was lost"));
+            assertTrue(
+                    kvctl(asked, "watch key --keyspace again --from " + revision)
+                            .toString()
+                            .contains("compacted"));
+            Eventually.holds(
+                    () ->
+                            InProcessKvctl.kvctl(
+                                            asked.clientAddress(),
+                                            "txn",
+                                            "in again: put k 1; in users: put k 1")
+                                    .expect(0));
+            kvctl(asked, "snapshot save --up-to-date " + folder.resolve("backup")).expect(0);
+            Eventually.holds(() -> kvctl(asked, "health --all").expect(0));
+        }
     }
 
     @Test
@@ -104,6 +195,7 @@ class LostReplicasIT {
             assertTrue(
                     done.text().endsWith("the members n3, n4, n5; all others are removed\n"),
                     done::toString);
+            Eventually.holds(() -> assertLost(kvctl(asked, "get key --keyspace single"), "single"));
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete single"));
             assertHolds(asked, "own");
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete own"));

@@ -3,14 +3,17 @@ package io.quorate.core.state.table;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.TxnId;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.RowSource;
+import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.Varints;
 
 /**
  * The initial state of a new group. Every member derives the same rows from the keyspace directory.
@@ -23,6 +26,9 @@ public final class InitialState {
 
     /** The key of the row that holds the revision at which the group began, unless that is 0. */
     private static final Bytes FIRST_REVISION_KEY = Bytes.utf8("gf");
+
+    /** The key of the row with the last number that the group has given to a transaction. */
+    public static final Bytes LAST_TXN_KEY = Bytes.utf8("xn");
 
     /** How many lease and client ids each group has. Separate ranges keep the ids unique. */
     private static final long IDS_PER_GROUP = 1L << 38;
@@ -84,7 +90,26 @@ public final class InitialState {
         location.initialLoad()
                 .ifPresent(its -> load.update(LoadProgress.atStart(its.source(), its.base())));
         load.write(batch);
+        if (location.generation() > 0) skipLostHistory(location, store, digest, batch);
         digest.write(batch);
         return store.write(batch);
+    }
+
+    /**
+     * Begins above the ids and transaction numbers of a group's lost history. That history counts
+     * as compacted, so a watch from it ends.
+     */
+    private static void skipLostHistory(
+            KeyspaceLocation start, Store store, IncrementalDigest digest, StoreBatch batch) {
+        long revision = start.firstRevision();
+        var history = new CompactionTable(store);
+        history.compact(new Command.Compact(revision), revision);
+        history.write(batch);
+        digest.put(batch, LastPromotion.KEY, new LastPromotion(revision, 0, 0).encode());
+        Bytes lastTxn =
+                new RowWriter(Varints.BYTES_MAX)
+                        .varint(TxnId.firstNumberOf(start.generation()))
+                        .done();
+        digest.put(batch, LAST_TXN_KEY, lastTxn);
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.core.command.TxnCodec;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.Usage;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.table.InitialState;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  *   <li>{@code 'p', id}: its part of a transaction
  *   <li>{@code 'o', group}: the transactions of another coordinator that may be open
  *   <li>{@code 'c', group}: the checksum of the transactions that it shares with another group
+ *   <li>{@code 'l', group}: what it knows of the transactions of a group that was lost
  * </ul>
  */
 public final class TxnRows {
@@ -38,7 +40,9 @@ public final class TxnRows {
     static final int OPEN = 'o';
     static final int CHECKSUM = 'c';
 
-    static final Bytes LAST_KEY = head(LAST).done();
+    static final int TERMINATION = 'l';
+
+    static final Bytes LAST_KEY = InitialState.LAST_TXN_KEY;
 
     private static final int PREPARED = 1;
     private static final int REFUSED = 2;

@@ -7,6 +7,7 @@ import io.quorate.core.command.Decision;
 import io.quorate.core.command.OpenTxns;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Termination;
 import io.quorate.core.command.TxnCodec;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.Usage;
@@ -53,6 +54,7 @@ public final class TxnTable {
     private final NavigableMap<TxnId, PartState> parts = new TreeMap<>();
     private final Map<GroupId, OpenTxns> open = new TreeMap<>();
     private final SortedMap<GroupId, Long> checksums = new TreeMap<>();
+    private final SortedMap<GroupId, Termination> terminations = new TreeMap<>();
     private final LockSet locks = new LockSet();
     private final Map<TxnId, Runnable> unlocks = new TreeMap<>();
     private final Map<Integer, Usage> reserved = new TreeMap<>();
@@ -83,6 +85,8 @@ public final class TxnTable {
             case TxnRows.PART -> hold(TxnCodec.id(name), TxnRows.part(from));
             case TxnRows.OPEN -> open.put(new GroupId(name.intVarint()), OpenTxns.read(from));
             case TxnRows.CHECKSUM -> checksums.put(new GroupId(name.intVarint()), from.fixedLong());
+            case TxnRows.TERMINATION ->
+                    terminations.put(new GroupId(name.intVarint()), Termination.read(from));
             default -> throw name.malformed("is of the unknown kind " + kind);
         }
     }
@@ -338,14 +342,73 @@ public final class TxnTable {
 
     /**
      * Records which cross-group transactions the group {@code coordinator} has finished, and
-     * removes this group's part of each of them.
+     * removes this group's part of each of them. A coordinator that was lost and has begun again
+     * knows nothing of its earlier generations, so their parts stay.
      */
     public void release(GroupId coordinator, OpenTxns news) {
         OpenTxns known = released(coordinator).merge(news);
         rows.put(TxnRows.key(TxnRows.OPEN, coordinator), TxnRows.row(known::write));
         rows.put(open, coordinator, known);
         for (TxnId id : List.copyOf(partsOf(coordinator).keySet())) {
-            if (known.isClosed(id.number())) drop(id);
+            boolean isKnown =
+                    news.equals(OpenTxns.NONE)
+                            || id.generation() == TxnId.generationOf(news.through());
+            if (isKnown && known.isClosed(id.number())) drop(id);
+        }
+    }
+
+    /** The {@linkplain TxnId#generation generation} of the transactions that this group begins. */
+    public int generation() {
+        return TxnId.generationOf(lastNumber);
+    }
+
+    /** What this group knows of the transactions of each group that was lost. */
+    public SortedMap<GroupId, Termination> terminations() {
+        return Collections.unmodifiableSortedMap(terminations);
+    }
+
+    public Termination termination(GroupId coordinator) {
+        return terminations.getOrDefault(coordinator, Termination.NONE);
+    }
+
+    /** Whether this group has recorded that a transaction's coordinator is lost. */
+    public boolean isOrphan(TxnId id) {
+        return termination(id.coordinator()).isOrphan(id);
+    }
+
+    /**
+     * Records the loss of a coordinator, and which of its transactions this group has applied.
+     * Removes the parts of those that need nothing more.
+     */
+    public void terminate(Command.Terminate step) {
+        GroupId lost = step.coordinator();
+        if (step.known().losses() > termination(lost).losses()) resetChecksum(lost);
+        Termination known = termination(lost).merge(step.known());
+        var committed = new TreeSet<>(known.committed());
+        for (TxnId id : List.copyOf(partsOf(lost).keySet())) {
+            if (!known.isOrphan(id)) continue;
+            if (parts.get(id) instanceof PartState.Finished) committed.add(id.number());
+            boolean isAborted =
+                    step.isFinal() && step.known().isOrphan(id) && !known.isCommitted(id);
+            if (isAborted || !(parts.get(id) instanceof PartState.Prepared)) drop(id);
+        }
+        var next = new Termination(known.losses(), committed);
+        rows.put(TxnRows.key(TxnRows.TERMINATION, lost), TxnRows.row(next::write));
+        rows.put(terminations, lost, next);
+    }
+
+    /** A lost group begins again without checksums, and later backups must not look torn. */
+    private void resetChecksum(GroupId lost) {
+        rows.delete(TxnRows.key(TxnRows.CHECKSUM, lost));
+        rows.remove(checksums, lost);
+        for (TxnId id : List.copyOf(parts.keySet())) {
+            if (parts.get(id)
+                            instanceof
+                            PartState.Prepared(var part, var writers, var usage, int bytes)
+                    && writers.contains(lost)) {
+                List<GroupId> others = writers.stream().filter(its -> !its.equals(lost)).toList();
+                vote(id, new PartState.Prepared(part, others, usage, bytes));
+            }
         }
     }
 

@@ -187,6 +187,7 @@ public final class ErrorDecoder {
             case KEYSPACE_EXISTS -> Reason.KEYSPACE_EXISTS;
             case KEYSPACE_FULL -> Reason.KEYSPACE_FULL;
             case KEYSPACE_LOADING -> Reason.KEYSPACE_LOADING;
+            case KEYSPACE_LOST -> Reason.KEYSPACE_LOST;
             case TOO_FEW_REPLICAS -> Reason.TOO_FEW_REPLICAS;
             case SIBLINGS_FULL -> Reason.SIBLINGS_FULL;
             case OVERFLOW -> Reason.OVERFLOW;

@@ -1,0 +1,108 @@
+package io.quorate.core.directory;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Route;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.PlacementSettings;
+import io.quorate.core.placement.ReplicaSet;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The rules for placed groups that have lost their data. The directory records such a group with no
+ * replicas, so nothing can answer for it until an operator deletes it or begins it again.
+ */
+public final class LostGroups {
+
+    /** More than a group uses, of revisions or of ids, before group 1 hears of it. */
+    private static final long JUMP = 10_000_000_000L;
+
+    /** More revisions than a load, a restore or a promotion has skipped in any release. */
+    private static final long SKIPPED_MAX = 20_000_000_000_000L;
+
+    private LostGroups() {}
+
+    /**
+     * Whether a promotion has left a group with replicas that are empty and can never lead. If most
+     * of a group's founders go on and have nothing, the group has never committed a write.
+     *
+     * @param kept the groups for which the promotion has found data
+     * @param epoch the epoch that the promotion has begun
+     */
+    public static boolean isLeftEmpty(KeyspaceLocation location, Set<GroupId> kept, long epoch) {
+        if (!(location.route() instanceof Route.InGroup route)
+                || route.placed().isEmpty()
+                || route.founders().epoch() >= epoch
+                || kept.contains(location.group())) return false;
+        Set<NodeId> founders = route.founders().voters();
+        long left = route.placed().get().holders().stream().filter(founders::contains).count();
+        return 2 * left <= founders.size();
+    }
+
+    /** The directory in which a placed group is lost; unchanged if the group is lost already. */
+    static Directory markLost(Directory directory, GroupId group) {
+        ReplicaSet set = directory.replicasOf(group).orElseThrow();
+        return set.isLost()
+                ? directory
+                : directory.with(directory.placement().withLossOf(group)).with(group, set.lost());
+    }
+
+    /**
+     * The directory in which those groups of a keyspace are lost that have no majority. Such a
+     * group cannot end its transactions before its keyspace is deleted.
+     */
+    public static Directory beforeDeletion(Directory directory, int keyspace, Members cluster) {
+        Directory next = directory;
+        for (KeyspaceLocation location : directory.locations()) {
+            if (location.keyspace().id() == keyspace
+                    && location.placed().filter(set -> set.hasNoMajorityIn(cluster)).isPresent())
+                next = markLost(next, location.group());
+        }
+        return next;
+    }
+
+    /**
+     * A revision above all that a lost group can have had, so that no fencing token is given twice.
+     *
+     * @param mark the high-water mark of the keyspace's name. It misses the revisions of a group
+     *     that was lost before cluster version 10
+     * @param epoch group 1's count of restores and promotions
+     */
+    public static long revisionAbove(KeyspaceLocation lost, long mark, long epoch) {
+        long base = lost.initialLoad().map(Route.InitialLoad::base).orElse(0L);
+        long unmarked = base + (epoch + 1) * SKIPPED_MAX;
+        return Math.max(Math.max(mark, lost.firstRevision()), unmarked) + JUMP;
+    }
+
+    /**
+     * The directory in which a lost group begins again. The group keeps its number, since those of
+     * partitions are consecutive. Its replicas get new ids, so none meets an old one or its files.
+     */
+    static Directory recreate(Directory directory, PlacementChange.Recreate change, long epoch) {
+        Directory lost = markLost(directory, change.group());
+        PlacementSettings settings = lost.placement();
+        int voters = change.voters().size();
+        Members founders =
+                Members.withoutAddresses(
+                                numbered(change.voters(), settings.lastReplica()),
+                                numbered(change.learners(), settings.lastReplica() + voters))
+                        .inEpoch(epoch);
+
+        KeyspaceLocation old = lost.find(change.group()).orElseThrow();
+        Route route =
+                ((Route.InGroup) old.route())
+                        .recreated(founders, change.revision(), settings.lossesOf(change.group()));
+        return lost.with(settings.withMoreReplicas(founders.ids().size()))
+                .with(new KeyspaceLocation(old.group(), old.keyspace(), route));
+    }
+
+    private static List<NodeId> numbered(List<NodeId> nodes, int lastNumber) {
+        List<NodeId> replicas = new ArrayList<>();
+        for (NodeId node : nodes) replicas.add(node.replica(lastNumber + replicas.size() + 1));
+        return replicas;
+    }
+}
