@@ -99,6 +99,7 @@ final class UnusedOptionsTest {
         example("transfer-leader", "", "n2");
         example("backup save", "FILE");
         example("backup list", "FILE");
+        example("backup delete", "FILE --history unknown");
         example("backup fetch", "FILE FILE");
         example("snapshot", "save FILE", "status FILE");
         example("export", "");

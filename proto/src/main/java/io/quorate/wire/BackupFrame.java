@@ -114,6 +114,20 @@ public final class BackupFrame {
         writeWithHash(out, new byte[0]);
     }
 
+    /** What to do with a file that begins with these bytes, if it is encrypted or compressed. */
+    static Optional<String> whyUnreadable(byte[] head) {
+        String text = new String(head, StandardCharsets.ISO_8859_1);
+        if (text.startsWith("age-encr"))
+            return Optional.of(
+                    "it is encrypted: get a plain copy with 'kvctl backup fetch DEST FILE"
+                            + " --identity KEY', or with 'age --decrypt'");
+        if (text.startsWith("-----BEG"))
+            return Optional.of("it is armored text, as of 'age --armor': decrypt it first");
+        if (text.startsWith("\u001f\u008b"))
+            return Optional.of("it is compressed: unpack it with 'gunzip'");
+        return Optional.empty();
+    }
+
     /** Creates the exceptions for an invalid backup file. kvd and kvctl word them differently. */
     public interface Errors {
 
@@ -147,7 +161,9 @@ public final class BackupFrame {
             this.in = in;
             this.directory = directoryOf(backup);
             this.errors = errors;
-            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) throw errors.notABackup();
+            byte[] magic = in.readNBytes(MAGIC.length);
+            if (!Arrays.equals(magic, MAGIC))
+                throw whyUnreadable(magic).map(errors::corrupt).orElseGet(errors::notABackup);
             int version = readInt();
             this.groupList =
                     switch (version) {

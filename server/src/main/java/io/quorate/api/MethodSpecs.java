@@ -165,6 +165,7 @@ public final class MethodSpecs {
                     leader(ClusterGrpc.getSetWriteQuorumMethod()),
                     read(ClusterGrpc.getCheckChangeMethod()).with(Trait.AT_LEADER),
                     read(ClusterGrpc.getCheckStopMethod()),
+                    read(ClusterGrpc.getLineageMethod()),
                     leader(ClusterGrpc.getTransferLeadershipMethod()),
                     read(GroupsGrpc.getListMethod()),
                     read(PlacementGrpc.getStatusMethod()).with(Trait.AT_LEADER),

@@ -7,7 +7,7 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.history.AutoCompactor;
 
 /**
- * Proposes the commands that a leader issues by itself: cluster version upgrades, history
+ * Proposes the commands that a leader issues by itself: cluster version upgrades, history ids,
  * compactions, and timestamp entries that expire leases and other deadlines. Compactions are not
  * urgent, so they set no timer and run on the heartbeat ticks.
  */
@@ -20,6 +20,7 @@ final class LeaderTasks implements Timed {
     private final ProposalQueue writes;
     private final AdmissionControl admission;
     private final VersionUpgrader versionUpgrader;
+    private final HistoryIdProposer historyIds;
     private final AutoCompactor autoCompactor;
     private final LogTimeProposer logTime;
     private long tickedNanos;
@@ -30,12 +31,14 @@ final class LeaderTasks implements Timed {
             ProposalQueue writes,
             AdmissionControl admission,
             VersionUpgrader versionUpgrader,
+            HistoryIdProposer historyIds,
             AutoCompactor autoCompactor,
             LogTimeProposer logTime) {
         this.state = state;
         this.writes = writes;
         this.admission = admission;
         this.versionUpgrader = versionUpgrader;
+        this.historyIds = historyIds;
         this.autoCompactor = autoCompactor;
         this.logTime = logTime;
     }
@@ -48,6 +51,9 @@ final class LeaderTasks implements Timed {
         versionUpgrader
                 .due()
                 .ifPresent(command -> writes.enqueue(command, versionUpgrader::finished));
+        historyIds
+                .due(nowNanos)
+                .ifPresent(command -> writes.enqueue(command, historyIds::finished));
         autoCompactor
                 .due(nowNanos, logTime.at(nowNanos))
                 .map(CommandCodec::encode)
@@ -58,7 +64,8 @@ final class LeaderTasks implements Timed {
     @Override
     public void arm(Alarm alarm) {
         if (admission.whyNotWrite().isPresent()) return;
-        long delay = versionUpgrader.isDue() ? 0 : logTime.nanosUntilDue(alarm.nowNanos());
+        boolean isDue = versionUpgrader.isDue() || historyIds.isDue();
+        long delay = isDue ? 0 : logTime.nanosUntilDue(alarm.nowNanos());
         boolean wasRefused = delay <= 0 && state.applied().index() == tickedAtIndex;
         if (wasRefused) alarm.at(tickedNanos + RETRY_NANOS);
         else alarm.after(delay);

@@ -69,6 +69,7 @@ public final class Replica implements GroupReplica {
     private final ReplicaPorts ports;
 
     private final VersionUpgrader versionUpgrader;
+    private final HistoryIdProposer historyIds;
     private final LogTimeProposer logTime;
     private final RightsProposer rights;
     private final ReadServer readServer;
@@ -125,6 +126,7 @@ public final class Replica implements GroupReplica {
         this.site = SiteStatus.plain(self.node());
         this.isNew = !group.isFirst() && engineView.round() == 0;
         this.versionUpgrader = new VersionUpgrader(engineView, state);
+        this.historyIds = new HistoryIdProposer(self, engineView, state);
         this.logTime = new LogTimeProposer(engineView, state);
         this.rights = new RightsProposer(engineView, state);
         this.durableRights = state.accounts().version();
@@ -161,7 +163,14 @@ public final class Replica implements GroupReplica {
                         self, engineView, state, writes, changes, health, this::step);
         var autoCompactor = new AutoCompactor(state, limits.history().retention());
         var leaderTasks =
-                new LeaderTasks(state, writes, admission, versionUpgrader, autoCompactor, logTime);
+                new LeaderTasks(
+                        state,
+                        writes,
+                        admission,
+                        versionUpgrader,
+                        historyIds,
+                        autoCompactor,
+                        logTime);
         this.timed =
                 List.of(
                         reads,
@@ -375,6 +384,7 @@ public final class Replica implements GroupReplica {
 
     private void peerConnected(ReplicaInput.PeerConnected met) {
         versionUpgrader.connected(met);
+        historyIds.connected(met);
         health.connected(met);
         step(new Input.NodeIdentified(met.node(), met.incarnation()));
     }

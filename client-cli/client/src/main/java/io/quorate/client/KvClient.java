@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
+import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.Authenticator;
@@ -13,6 +14,7 @@ import io.quorate.client.internal.net.HostNames;
 import io.quorate.client.internal.route.GroupRegistrations;
 import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.LineageRequest;
 import io.quorate.v1.StatusRequest;
 
 import java.time.Duration;
@@ -405,6 +407,19 @@ public final class KvClient implements Kv, AutoCloseable {
         var request = StatusRequest.getDefaultInstance();
         return calls.askOne(address, method, request, status -> Wire.status(address, status))
                 .userFuture();
+    }
+
+    /**
+     * Reads the ids of the cluster's history and its ancestors, linearizably. Needs the right
+     * {@code backup}. Members before 0.5.0 refuse with {@code UNSUPPORTED}.
+     */
+    public Lineage lineage() {
+        var method = ClusterGrpc.getLineageMethod();
+        var request = LineageRequest.getDefaultInstance();
+        return inGroup(Groups.FIRST)
+                .calls
+                .request(CallKind.LINEARIZABLE_READ, method, request, Lineage::of)
+                .await();
     }
 
     /** The snapshots of the member whose client listener is at this host:port. */

@@ -85,6 +85,9 @@ public final class FakeCluster implements AutoCloseable {
     /** Whether members send other bytes of a snapshot than they have. */
     public volatile boolean snapshotsArriveDamaged;
 
+    /** The id of the cluster's only history; 0 if it has none yet. */
+    public volatile long historyId = 1;
+
     /** How many snapshots members hold for clients. */
     public final AtomicInteger snapshotsHeld = new AtomicInteger();
 

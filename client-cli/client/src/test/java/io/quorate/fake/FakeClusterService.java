@@ -6,6 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.LineageRequest;
+import io.quorate.v1.LineageResponse;
 import io.quorate.v1.Liveness;
 import io.quorate.v1.Member;
 import io.quorate.v1.MembershipPhase;
@@ -32,6 +34,16 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
     FakeClusterService(FakeMember member, FakeCluster cluster) {
         this.member = member;
         this.cluster = cluster;
+    }
+
+    @Override
+    public void lineage(LineageRequest request, StreamObserver<LineageResponse> observer) {
+        observer.onNext(
+                LineageResponse.newBuilder()
+                        .setHeader(member.header(cluster.revision.get()))
+                        .addHistories(LineageResponse.History.newBuilder().setId(cluster.historyId))
+                        .build());
+        observer.onCompleted();
     }
 
     @Override

@@ -7,7 +7,12 @@ import picocli.CommandLine.Command;
 @Command(
         name = "backup",
         description = "Keeps backups in a directory or an S3 bucket, also on a schedule.",
-        subcommands = {BackupSaveCommand.class, BackupListCommand.class, BackupFetchCommand.class},
+        subcommands = {
+            BackupSaveCommand.class,
+            BackupListCommand.class,
+            BackupFetchCommand.class,
+            BackupDeleteCommand.class
+        },
         footer = {
             "",
             "DEST is a directory or s3://BUCKET/PREFIX. S3 takes AWS_ACCESS_KEY_ID,",
@@ -17,6 +22,7 @@ import picocli.CommandLine.Command;
             "  kvctl backup save /mnt/backups --keep 14",
             "  kvctl backup save s3://backups/prod --keep 28 --every 6h --encrypt-to age1...",
             "  kvctl backup list s3://backups/prod",
-            "  kvctl backup fetch s3://backups/prod backup.qs --identity key.txt"
+            "  kvctl backup fetch s3://backups/prod backup.qs --identity key.txt",
+            "  kvctl backup delete s3://backups/prod --history unknown"
         })
 public final class BackupCommand extends CommandGroup {}

@@ -19,6 +19,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +29,9 @@ import java.util.Set;
         name = "fetch",
         description = "Copies a backup from DEST to a file, decrypts it and checks every byte.",
         footer = {
+            "",
+            "Without --name it takes the backup that was saved last. If DEST has unrelated or",
+            "forked histories, it lists them and stops.",
             "",
             "It needs no cluster. To restore the backup, start each member of a new cluster with",
             "'kvd --restore-from FILE' and an empty data directory."
@@ -97,9 +102,32 @@ final class BackupFetchCommand extends KvctlCommand {
                 store.list().stream()
                         .filter(backup -> name.map(backup.name()::equals).orElse(true))
                         .toList();
-        if (!found.isEmpty()) return found.getLast();
         String which = name.map(its -> " " + its).orElse("");
-        throw new Refusal("NO_BACKUP", store.destination() + " has no backup" + which);
+        if (found.isEmpty())
+            throw new Refusal("NO_BACKUP", store.destination() + " has no backup" + which);
+        return NewestBackup.among(found, Instant.now())
+                .orElseThrow(() -> ambiguous(store.destination(), found));
+    }
+
+    private static Refusal ambiguous(Destination destination, List<Entry> backups) {
+        var lastOfEach = new LinkedHashMap<String, String>();
+        for (Entry backup : backups) {
+            String whose =
+                    backup.manifest()
+                            .map(its -> "history " + its.history() + " of cluster " + its.cluster())
+                            .orElse("history " + backup.history());
+            String revision =
+                    backup.manifest().map(its -> ", revision " + its.revision()).orElse("");
+            lastOfEach.put(whose, whose + " ends with " + backup.name() + revision);
+        }
+        String why =
+                backups.getLast().manifest().isPresent()
+                        ? "has backups of unrelated or forked histories"
+                        : "has backups without a manifest, and one is dated in the future";
+        return new Refusal(
+                "AMBIGUOUS",
+                "%s %s: %s. See 'kvctl backup list', and choose a backup with --name"
+                        .formatted(destination, why, String.join("; ", lastOfEach.values())));
     }
 
     private void requireAge(Entry backup) {

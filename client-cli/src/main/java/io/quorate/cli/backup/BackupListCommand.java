@@ -16,7 +16,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 
-@Command(name = "list", description = "Lists the backups at DEST, oldest first.")
+@Command(
+        name = "list",
+        description = "Lists the backups at DEST, oldest first.",
+        footer = {"", "If they are of several histories, it also shows the history of each."})
 final class BackupListCommand extends KvctlCommand {
 
     @Mixin private DestinationParameter destination;
@@ -33,20 +36,40 @@ final class BackupListCommand extends KvctlCommand {
 
     private int show(List<Entry> backups) throws IOException {
         if (wantsJson())
-            return printJson(json -> json.objects("backups", backups, its -> fields(json, its)));
-        var table = new Table("NAME", "TIME", "SIZE");
+            return printJson(json -> json.objects("backups", backups, its -> listed(json, its)));
+        boolean isMixed = backups.stream().map(Entry::history).distinct().count() > 1;
+        var table =
+                isMixed
+                        ? new Table("NAME", "TIME", "SIZE", "HISTORY", "CLUSTER", "REVISION")
+                        : new Table("NAME", "TIME", "SIZE");
         for (Entry backup : backups) {
             String time = backup.time().truncatedTo(ChronoUnit.SECONDS).toString();
-            table.row(backup.name(), time, Text.size(backup.bytes()));
+            String size = Text.size(backup.bytes());
+            String revision = backup.manifest().map(its -> "" + its.revision()).orElse("-");
+            String cluster = backup.manifest().map(BackupManifest::cluster).orElse("-");
+            if (isMixed) table.row(backup.name(), time, size, backup.history(), cluster, revision);
+            else table.row(backup.name(), time, size);
         }
         table.print(streams());
         return ExitCode.DONE;
+    }
+
+    private static Json listed(Json json, Entry backup) {
+        fields(json, backup);
+        backup.manifest()
+                .ifPresent(
+                        its ->
+                                json.field("sequence", its.sequence())
+                                        .field("cluster_id", its.cluster())
+                                        .field("revision", its.revision()));
+        return json;
     }
 
     static Json fields(Json json, Entry backup) {
         return json.field("name", backup.name())
                 .field("time_ms", backup.time().toEpochMilli())
                 .field("bytes", backup.bytes())
-                .field("encrypted", backup.isEncrypted());
+                .field("encrypted", backup.isEncrypted())
+                .field("history", backup.history());
     }
 }

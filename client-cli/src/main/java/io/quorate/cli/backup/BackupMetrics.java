@@ -21,6 +21,7 @@ final class BackupMetrics implements AutoCloseable {
     private final AtomicLong failures = new AtomicLong();
     private final Optional<HttpServer> server;
     private volatile Instant newest = Instant.EPOCH;
+    private volatile int foreign;
 
     /** Serves {@code /metrics} at the address, if there is one. */
     BackupMetrics(Duration interval, Optional<Address> listen) throws IOException {
@@ -62,13 +63,20 @@ final class BackupMetrics implements AutoCloseable {
         # HELP quorate_backup_failures_total Attempts that failed.
         # TYPE quorate_backup_failures_total counter
         quorate_backup_failures_total %s
+        # HELP quorate_backup_foreign_backups Backups of other histories at the destination.
+        # TYPE quorate_backup_foreign_backups gauge
+        quorate_backup_foreign_backups %s
         """
-                .formatted(newest.getEpochSecond(), interval.toSeconds(), failures.get());
+                .formatted(newest.getEpochSecond(), interval.toSeconds(), failures.get(), foreign);
     }
 
     /** Takes the time of the newest backup, or the epoch if there is none. */
     void setNewest(Instant time) {
         newest = time;
+    }
+
+    void setForeign(int backups) {
+        foreign = backups;
     }
 
     void countFailure() {

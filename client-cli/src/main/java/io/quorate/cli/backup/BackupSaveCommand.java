@@ -5,9 +5,13 @@ import io.quorate.cli.backup.BackupStore.Entry;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Lineage;
+import io.quorate.client.core.Reason;
 import io.quorate.wire.Address;
 
 import picocli.CommandLine.Command;
@@ -28,8 +32,9 @@ import java.util.Optional;
         footer = {
             "",
             "Unlike 'kvctl snapshot save', it refuses a backup that may lack acknowledged writes.",
-            "Older backups are deleted only after the new one was read back from DEST. Give each",
-            "cluster a DEST of its own.",
+            "Older backups are deleted only after the new one was read back from DEST, and only",
+            "those of this cluster's own history. Others stay, with a warning: those of another",
+            "cluster, from before a wipe or a restore, and the last before a promotion.",
             "",
             "--timeout limits each request to the cluster, not the whole command."
         })
@@ -42,7 +47,8 @@ final class BackupSaveCommand extends Subcommand {
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "Delete all backups at DEST but the newest N. Default: keep all.")
+            description =
+                    "Delete this cluster's backups at DEST but the newest N. Default: keep all.")
     private Optional<Integer> keep = Optional.empty();
 
     @Option(
@@ -63,8 +69,8 @@ final class BackupSaveCommand extends Subcommand {
             names = "--every",
             paramLabel = "DURATION",
             description =
-                    "Keep running, and save whenever the newest backup at DEST is this old. Failed"
-                            + " attempts are repeated.")
+                    "Keep running, and save whenever this cluster's newest backup at DEST is this"
+                            + " old. Failed attempts are repeated.")
     private Optional<Duration> interval = Optional.empty();
 
     @Option(
@@ -96,9 +102,7 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     private int once(KvClient client, BackupStore store) throws IOException {
-        // A wrong destination should not cost the cluster a snapshot.
         store.destination().create();
-        var _ = store.list();
         save(client, store);
         return ExitCode.DONE;
     }
@@ -106,23 +110,53 @@ final class BackupSaveCommand extends Subcommand {
     /** Each backup has a new client: certificates and keys change during a long run. */
     private int repeat(BackupStore store, Optional<Address> listen) throws IOException {
         try (var metrics = new BackupMetrics(interval.orElseThrow(), listen)) {
-            var schedule = new BackupSchedule(this, store, interval.orElseThrow(), metrics);
-            schedule.run(() -> withNewClient(client -> save(client, store)));
+            new BackupSchedule(this, interval.orElseThrow(), metrics)
+                    .run(
+                            () -> withNewClient(client -> survey(client, store)),
+                            () -> withNewClient(client -> save(client, store)));
         }
         return ExitCode.DONE;
     }
 
-    private void save(KvClient client, BackupStore store) throws IOException {
+    private static Retention survey(KvClient client, BackupStore store) throws IOException {
+        store.destination().create();
+        List<Entry> entries = store.listWithRemains();
+        return new Retention(lineage(client), entries);
+    }
+
+    private static Lineage lineage(KvClient client) {
+        try {
+            return client.lineage();
+        } catch (KvException failed) {
+            if (failed.reason() != Reason.UNSUPPORTED) throw failed;
+            return new Lineage(client.keyspaces().list().header(), List.of());
+        }
+    }
+
+    private Entry save(KvClient client, BackupStore store) throws IOException {
         Instant time = Instant.now();
+        // The listing comes first: a wrong destination should not cost the cluster a snapshot.
+        List<Entry> earlier = store.listWithRemains();
         long revision;
+        Lineage cluster;
         Entry saved;
         try (var plain = new ScratchFile(tempDirectory())) {
             revision = take(client, plain);
-            saved = upload(store, time, plain);
+            cluster = lineage(client);
+            requireInCurrentHistory(revision, cluster);
+            saved =
+                    upload(
+                            store,
+                            time,
+                            new Retention(cluster, earlier).nextManifest(revision),
+                            plain);
         }
+        Retention retention;
         List<String> deleted;
         try {
-            deleted = keep.isPresent() ? store.keep(keep.get(), saved) : List.of();
+            retention = new Retention(cluster, store.listWithRemains());
+            deleted =
+                    keep.isEmpty() ? List.of() : store.delete(retention.expired(keep.get(), saved));
         } catch (IOException failed) {
             String result = saved.name() + " is saved, but older backups remain: ";
             throw new IOException(result + FileErrors.message(failed), failed);
@@ -137,6 +171,44 @@ final class BackupSaveCommand extends Subcommand {
                                 .field("revision", revision)
                                 .field("deleted", deleted));
         streams().flush();
+        warnOfForeign(retention, store.destination());
+        return saved;
+    }
+
+    /** Revisions jump when a history begins, so a backup from before it has a lower one. */
+    private static void requireInCurrentHistory(long revision, Lineage cluster) throws Refusal {
+        List<Lineage.History> all = cluster.histories();
+        boolean isEarlier = all.size() > 1 && revision <= all.getLast().baseRevision();
+        if (isEarlier || revision > cluster.header().revision())
+            throw new Refusal(
+                    "OTHER_EPOCH",
+                    "the cluster began a new history during the backup; nothing was saved");
+    }
+
+    private void warnOfForeign(Retention retention, Destination place) {
+        int count = retention.foreign().size();
+        if (!retention.hasId()) {
+            if (keep.isPresent())
+                warn(
+                        "no backup was deleted, because the cluster's history has no id yet. It"
+                                + " gets one when all members run 0.5.0 or later and are"
+                                + " connected");
+        } else if (count > 0) {
+            String text =
+                    "%s keeps %s of other histories, whose data this cluster may lack"
+                            .formatted(place, count == 1 ? "1 backup" : count + " backups");
+            String histories = String.join(",", retention.foreignHistories());
+            String command = "kvctl backup delete " + place + " --history " + histories;
+            warn(
+                    histories.isEmpty()
+                            ? text
+                            : text + ". If nobody needs them, run '" + command + "'");
+        }
+    }
+
+    private void warn(String text) {
+        if (wantsJson()) streams().error(Json.of(json -> json.field("warning", text)));
+        else printNote(text + ".");
     }
 
     /** Writes a backup and checks every byte. Returns the revision of group 1. */
@@ -157,11 +229,14 @@ final class BackupSaveCommand extends Subcommand {
         return BackupFile.check(file.in()).get(Groups.FIRST).revision();
     }
 
-    private Entry upload(BackupStore store, Instant time, ScratchFile plain) throws IOException {
-        if (recipients.isEmpty()) return store.add(time, BackupStore.PLAIN, plain, tempDirectory());
+    private Entry upload(
+            BackupStore store, Instant time, BackupManifest manifest, ScratchFile plain)
+            throws IOException {
+        if (recipients.isEmpty())
+            return store.add(time, BackupStore.PLAIN, manifest, plain, tempDirectory());
         try (var encrypted = new ScratchFile(tempDirectory())) {
             Age.encrypt(recipients, plain.in(), encrypted.out());
-            return store.add(time, BackupStore.ENCRYPTED, encrypted, tempDirectory());
+            return store.add(time, BackupStore.ENCRYPTED, manifest, encrypted, tempDirectory());
         }
     }
 }

@@ -10,18 +10,24 @@ import io.quorate.client.KvException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Saves a backup whenever the newest one at the destination is an interval old. It has no state of
- * its own, so a restart neither skips nor repeats a backup.
+ * Saves a backup whenever the newest one of the cluster's history at the destination is an interval
+ * old. That state is at the destination, so a restart neither skips nor repeats a backup.
  */
-record BackupSchedule(
-        Subcommand command, BackupStore store, Duration interval, BackupMetrics metrics) {
+record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metrics) {
+
+    /** Lists the destination, and asks the cluster which of the backups are its own. */
+    interface Survey {
+        Retention run() throws IOException;
+    }
 
     interface Save {
-        void run() throws IOException;
+        Entry run() throws IOException;
     }
 
     /** The pause after a failure doubles from this, because each attempt loads the cluster. */
@@ -31,13 +37,14 @@ record BackupSchedule(
     private static final Duration WAIT_MAX = Duration.ofMinutes(15);
 
     /** Runs until Ctrl-C or SIGTERM. */
-    void run(Save save) throws Streams.BrokenStream {
+    void run(Survey survey, Save save) throws Streams.BrokenStream {
+        Optional<Entry> saved = Optional.empty();
         Duration pause = PAUSE_MIN;
         Duration wait = Duration.ZERO;
         while (!command.interruption().await(wait)) {
             try {
-                wait = Collections.min(List.of(timeUntilDue(), WAIT_MAX));
-                if (!wait.isPositive()) save.run();
+                wait = Collections.min(List.of(timeUntilDue(survey.run(), saved), WAIT_MAX));
+                if (!wait.isPositive()) saved = Optional.of(save.run());
                 pause = PAUSE_MIN;
             } catch (Streams.BrokenStream broken) {
                 throw broken;
@@ -51,13 +58,21 @@ record BackupSchedule(
         }
     }
 
-    /** Ignores backups from the future: one wrong clock would stop all backups until that time. */
-    private Duration timeUntilDue() throws IOException {
-        store.destination().create();
-        List<Entry> backups = store.list();
+    /**
+     * Ignores backups from the future: one wrong clock would stop all backups until that time.
+     * While the cluster's history has no id, only the last backup that this process saved counts.
+     */
+    private Duration timeUntilDue(Retention found, Optional<Entry> saved) {
+        metrics.setForeign(found.foreign().size());
+        List<Entry> backups = new ArrayList<>(found.current());
+        saved.filter(its -> !found.hasId() && found.foreign().contains(its))
+                .ifPresent(backups::add);
         Instant now = Instant.now();
         Instant newest = Instant.EPOCH;
-        for (Entry backup : backups) if (!backup.time().isAfter(now)) newest = backup.time();
+        for (Entry backup : backups) {
+            if (!backup.time().isAfter(now) && backup.time().isAfter(newest))
+                newest = backup.time();
+        }
         metrics.setNewest(newest);
         if (newest.equals(Instant.EPOCH)) return Duration.ZERO;
         return Duration.between(now, newest.plus(interval));

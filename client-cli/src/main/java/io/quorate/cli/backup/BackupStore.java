@@ -1,6 +1,9 @@
 package io.quorate.cli.backup;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toSet;
 
 import io.quorate.cli.backup.PrivateFiles.Content;
 import io.quorate.wire.BackupFrame;
@@ -14,35 +17,67 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The backups at a destination. Each is two files: NAME, and NAME.sha256 in the format of {@code
- * sha256sum}. The second is written only after the first was read back. So an upload that was never
- * checked does not count, even if it could not be deleted.
+ * The backups at a destination. Each is three files, which are written in this order:
+ * NAME.manifest, NAME, and NAME.sha256. The last is written only after NAME was read back. So an
+ * upload that was never checked does not count, and its remains still say whose they are. One
+ * thread uses a store at a time.
  */
-record BackupStore(Destination destination) implements AutoCloseable {
+final class BackupStore implements AutoCloseable {
 
-    /** A backup. It has every write that was acknowledged before {@code time}. */
-    record Entry(String name, Instant time, long bytes) {
+    /**
+     * A backup, or the remains of one. It has every write that was acknowledged before {@code
+     * time}, if the clock that saved it was right.
+     *
+     * @param manifest empty if it is missing, as with backups of 0.4.0, or cannot be read
+     * @param isComplete whether it counts as a backup
+     */
+    record Entry(
+            String name,
+            Instant time,
+            long bytes,
+            Optional<BackupManifest> manifest,
+            boolean isComplete) {
 
         boolean isEncrypted() {
             return name.endsWith(ENCRYPTED);
+        }
+
+        String history() {
+            return manifest.map(BackupManifest::history).orElse(BackupManifest.UNKNOWN);
+        }
+
+        /** From 1 on; 0 without a manifest. */
+        long sequence() {
+            return manifest.map(BackupManifest::sequence).orElse(0L);
+        }
+
+        /** That of group 1; 0 without a manifest. */
+        long revision() {
+            return manifest.map(BackupManifest::revision).orElse(0L);
         }
     }
 
     static final String PLAIN = ".qs";
     static final String ENCRYPTED = ".qs.age";
     private static final String CHECKSUM = ".sha256";
+    private static final String MANIFEST = ".manifest";
+
+    /** A directory has this after the name of a file that is still being written. */
+    private static final String PART = ".part";
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
@@ -51,33 +86,91 @@ record BackupStore(Destination destination) implements AutoCloseable {
     /** The names of all files that kvctl writes. It never deletes another. */
     private static final Pattern OWN =
             Pattern.compile(
-                    "quorate-(\\d{8}T\\d{6}\\.\\d{3}Z)\\.qs(\\.age)?(\\.sha256)?(\\.part)?");
+                    "(quorate-(\\d{8}T\\d{6}\\.\\d{3}Z)\\.qs(\\.age)?)"
+                            + "(\\.sha256|\\.manifest)?(\\.part)?");
 
-    private static Optional<Instant> timeOf(String name) {
-        Matcher own = OWN.matcher(name);
-        if (!own.matches()) return Optional.empty();
+    /** Two saves that overlap can get the same sequence number. */
+    private static final Comparator<Entry> OLDEST_FIRST =
+            Comparator.comparingLong(Entry::sequence)
+                    .thenComparingLong(Entry::revision)
+                    .thenComparing(Entry::name);
+
+    private final Destination destination;
+
+    /** The manifests that were read, by the backup's name. A manifest never changes. */
+    private final Map<String, BackupManifest> manifests = new HashMap<>();
+
+    /** The size of each file, as of the last listing. */
+    private Map<String, Long> files = Map.of();
+
+    BackupStore(Destination destination) {
+        this.destination = destination;
+    }
+
+    Destination destination() {
+        return destination;
+    }
+
+    /** The backups, oldest first. Those without a manifest come before the others. */
+    List<Entry> list() throws IOException {
+        return listWithRemains().stream().filter(Entry::isComplete).toList();
+    }
+
+    /** Like {@link #list}, with the remains of failed uploads, and uploads that are under way. */
+    List<Entry> listWithRemains() throws IOException {
+        files = destination.list();
+        Map<String, Instant> times = new HashMap<>();
+        for (String file : files.keySet()) {
+            Matcher own = OWN.matcher(file);
+            if (own.matches())
+                timeOf(own.group(2)).ifPresent(time -> times.put(own.group(1), time));
+        }
+        manifests.keySet().retainAll(times.keySet());
+        List<Entry> entries = new ArrayList<>();
+        times.forEach(
+                (name, time) -> {
+                    boolean isComplete =
+                            files.containsKey(name) && files.containsKey(name + CHECKSUM);
+                    long bytes = files.getOrDefault(name, 0L);
+                    entries.add(new Entry(name, time, bytes, manifestOf(name), isComplete));
+                });
+        entries.sort(OLDEST_FIRST);
+        return entries;
+    }
+
+    private static Optional<Instant> timeOf(String text) {
         try {
-            return Optional.of(TIME.parse(own.group(1), Instant::from));
+            return Optional.of(TIME.parse(text, Instant::from));
         } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }
 
-    /** The backups, oldest first. */
-    List<Entry> list() throws IOException {
-        return backupsAmong(destination.list());
+    private Optional<BackupManifest> manifestOf(String name) {
+        if (!files.containsKey(name + MANIFEST)) return Optional.empty();
+        try {
+            if (!manifests.containsKey(name))
+                BackupManifest.decode(lines(name + MANIFEST, BackupManifest.BYTES_MAX))
+                        .ifPresent(manifest -> manifests.put(name, manifest));
+            return Optional.ofNullable(manifests.get(name));
+        } catch (IOException _) {
+            // Another user's file must not stop a save. Its backup is listed as unknown, and kept.
+            return Optional.empty();
+        }
     }
 
-    private static List<Entry> backupsAmong(Map<String, Long> files) {
-        List<Entry> backups = new ArrayList<>();
-        files.forEach(
-                (name, bytes) -> {
-                    if (!name.endsWith(PLAIN) && !name.endsWith(ENCRYPTED)) return;
-                    if (!files.containsKey(name + CHECKSUM)) return;
-                    timeOf(name).ifPresent(time -> backups.add(new Entry(name, time, bytes)));
-                });
-        backups.sort(Comparator.comparing(Entry::name));
-        return backups;
+    /**
+     * Reads a listed text file, also if Windows has saved it again. Leaves out blank lines. A file
+     * over the limit has no lines.
+     */
+    private List<String> lines(String name, int bytesMax) throws IOException {
+        if (files.getOrDefault(name, 0L) > bytesMax) return List.of();
+        var content = new ByteArrayOutputStream();
+        destination.download(name, content);
+        String raw = content.toString(ISO_8859_1);
+        boolean isUtf16 = raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff");
+        String text = content.toString(isUtf16 ? UTF_16 : UTF_8).replace("\ufeff", "");
+        return text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
     }
 
     /**
@@ -85,70 +178,88 @@ record BackupStore(Destination destination) implements AutoCloseable {
      *
      * @param suffix {@link #PLAIN} or {@link #ENCRYPTED}
      */
-    Entry add(Instant time, String suffix, ScratchFile content, Path tempDirectory)
+    Entry add(
+            Instant time,
+            String suffix,
+            BackupManifest manifest,
+            ScratchFile content,
+            Path tempDirectory)
             throws IOException {
-        String name = "quorate-" + TIME.format(time) + suffix;
-        String checksum = checksum(name, content.in()::transferTo, OutputStream.nullOutputStream());
-        destination.upload(name, content);
+        Instant free = time.truncatedTo(ChronoUnit.MILLIS);
+        Set<Instant> taken = listWithRemains().stream().map(Entry::time).collect(toSet());
+        while (taken.contains(free)) free = free.minusMillis(1);
+        String name = "quorate-" + TIME.format(free) + suffix;
+        String hash = hash(content.in()::transferTo, OutputStream.nullOutputStream());
+        upload(name + MANIFEST, manifest.encode(), tempDirectory);
         try {
-            if (!download(name, OutputStream.nullOutputStream()).equals(checksum))
+            destination.upload(name, content);
+            if (!download(name, OutputStream.nullOutputStream()).equals(hash))
                 throw new IOException(name + " in " + destination + " differs from what was sent");
         } catch (IOException failed) {
             try {
                 destination.delete(name);
+                destination.delete(name + MANIFEST);
             } catch (IOException again) {
                 failed.addSuppressed(again);
             }
             throw failed;
         }
-        try (var line = new ScratchFile(tempDirectory)) {
-            line.out().write(checksum.getBytes(US_ASCII));
-            destination.upload(name + CHECKSUM, line);
-        }
-        var added = new Entry(name, timeOf(name).orElseThrow(), content.size());
-        if (!list().contains(added)) throw new IOException(destination + " does not list " + name);
+        upload(name + CHECKSUM, ChecksumFile.encode(name, hash), tempDirectory);
+        var added = new Entry(name, free, content.size(), Optional.of(manifest), true);
+        if (!list().contains(added))
+            throw new IOException(destination + " does not list " + name + " with its manifest");
         return added;
+    }
+
+    private void upload(String name, String text, Path tempDirectory) throws IOException {
+        try (var file = new ScratchFile(tempDirectory)) {
+            file.out().write(text.getBytes(UTF_8));
+            destination.upload(name, file);
+        }
     }
 
     /** Downloads a backup. Throws a {@link Refusal} if it is not what was uploaded. */
     void read(Entry backup, OutputStream out) throws IOException {
-        var saved = new ByteArrayOutputStream();
-        destination.download(backup.name() + CHECKSUM, saved);
-        if (!download(backup.name(), out).equals(saved.toString(US_ASCII)))
+        String name = backup.name();
+        Optional<String> saved =
+                ChecksumFile.hashOf(name, lines(name + CHECKSUM, ChecksumFile.BYTES_MAX));
+        if (saved.isEmpty())
             throw new Refusal(
                     "NOT_SOUND",
-                    backup.name()
-                            + " is damaged: its checksum differs. Choose another with --name");
+                    ("%s has no SHA-256 of the backup, which may itself be sound. Write that file"
+                                    + " again with 'sha256sum %s', or choose another backup with"
+                                    + " --name")
+                            .formatted(name + CHECKSUM, name));
+        if (!download(name, out).equals(saved.get()))
+            throw new Refusal(
+                    "NOT_SOUND",
+                    name + " is damaged: its checksum differs. Choose another with --name");
     }
 
     private String download(String name, OutputStream out) throws IOException {
-        return checksum(name, to -> destination.download(name, to), out);
+        return hash(to -> destination.download(name, to), out);
     }
 
-    /** Copies the content to {@code out}, and returns its line for {@code sha256sum}. */
-    private static String checksum(String name, Content content, OutputStream out)
-            throws IOException {
+    /** Copies the content to {@code out}, and returns its SHA-256. */
+    private static String hash(Content content, OutputStream out) throws IOException {
         var hashing = new DigestOutputStream(out, BackupFrame.sha256());
         content.writeTo(hashing);
-        return HexFormat.of().formatHex(hashing.getMessageDigest().digest()) + "  " + name + "\n";
+        return HexFormat.of().formatHex(hashing.getMessageDigest().digest());
     }
 
     /**
-     * Keeps {@code count} backups up to {@code newest}, and deletes all that is older, including
-     * the remains of failed uploads. A backup with a later time stays and is not counted: a wrong
-     * clock must not push out good ones. Returns the names of the deleted backups.
+     * Deletes entries of the last listing, and returns the names of the backups among them. The
+     * checksum goes first, so that the backup no longer counts, and the manifest last.
      */
-    List<String> keep(int count, Entry newest) throws IOException {
-        Map<String, Long> files = destination.list();
-        List<Entry> backups = backupsAmong(files);
-        int oldestKept = backups.indexOf(newest) + 1 - count;
-        if (oldestKept < 0) return List.of();
-        Instant limit = backups.get(oldestKept).time();
-        // In descending order a checksum goes before its backup, which then no longer counts.
-        for (String name : new TreeSet<>(files.keySet()).descendingSet()) {
-            if (timeOf(name).filter(limit::isAfter).isPresent()) destination.delete(name);
+    List<String> delete(List<Entry> entries) throws IOException {
+        for (Entry entry : entries) {
+            for (String suffix : List.of(CHECKSUM, "", MANIFEST)) {
+                String name = entry.name() + suffix;
+                if (files.containsKey(name + PART)) destination.delete(name + PART);
+                if (files.containsKey(name)) destination.delete(name);
+            }
         }
-        return backups.stream().filter(old -> limit.isAfter(old.time())).map(Entry::name).toList();
+        return entries.stream().filter(Entry::isComplete).map(Entry::name).toList();
     }
 
     @Override

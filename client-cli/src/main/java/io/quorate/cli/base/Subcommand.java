@@ -72,18 +72,18 @@ public abstract class Subcommand extends KvctlCommand {
     }
 
     /** Work that needs a client. */
-    protected interface ClientTask {
-        void run(KvClient client) throws IOException;
+    protected interface ClientTask<T> {
+        T run(KvClient client) throws IOException;
     }
 
     /**
      * Closes the command's client, and runs a task with a new one. That one reads the files of
      * certificates and credentials again.
      */
-    protected final void withNewClient(ClientTask task) throws IOException {
+    protected final <T> T withNewClient(ClientTask<T> task) throws IOException {
         context().clients.close();
         try {
-            task.run(openClient());
+            return task.run(openClient());
         } finally {
             context().clients.close();
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.cli.KvctlRun;
 import io.quorate.cli.base.Interruption;
+import io.quorate.client.Lineage;
 import io.quorate.fake.FakeCluster;
 import io.quorate.testkit.process.FreePorts;
 
@@ -22,6 +23,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +77,11 @@ final class BackupCommandTest {
         destination.create();
         try (var content = new ScratchFile(directory)) {
             content.out().write(new byte[100]);
-            return new BackupStore(destination).add(time, ".qs", content, directory).name();
+            var store = new BackupStore(destination);
+            var lineage =
+                    List.of(new Lineage.History(cluster.historyId, Lineage.Origin.NEW_CLUSTER, 0));
+            var manifest = new BackupManifest(store.list().size() + 1, 1, 1, 0, lineage);
+            return store.add(time, ".qs", manifest, content, directory).name();
         }
     }
 
@@ -82,8 +89,10 @@ final class BackupCommandTest {
         return Stream.of(folder.toFile().list()).sorted().toList();
     }
 
-    private static List<String> withChecksums(String... names) {
-        return Stream.of(names).flatMap(name -> Stream.of(name, name + ".sha256")).toList();
+    private static List<String> filesOf(String... names) {
+        return Stream.of(names)
+                .flatMap(name -> Stream.of(name, name + ".manifest", name + ".sha256"))
+                .toList();
     }
 
     private static void assertSays(String words, KvctlRun ran) {
@@ -94,30 +103,94 @@ final class BackupCommandTest {
     void theNewestBackupsAreKept() {
         String first = save("--keep 2");
         String second = save("--keep 2");
-        assertEquals(withChecksums(first, second), files(place));
+        assertEquals(filesOf(first, second), files(place));
         String printed = backup(0, "save DIR/backups --keep 2").out();
         assertTrue(printed.endsWith("\ndeleted " + first + "\n"), printed);
-        assertEquals(withChecksums(second, printed.split("[ ,]", -1)[1]), files(place));
+        assertEquals(filesOf(second, printed.split("[ ,]", -1)[1]), files(place));
     }
 
     @Test
     void otherFilesStayAndTheRemainsOfAFailedUploadGo() throws IOException {
-        Files.createDirectory(place);
-        List<String> others = List.of("a.qs", "quorate-20200101T000000.000Z.qs.copy");
+        String failed = plant(Instant.now().minusSeconds(60));
+        Files.delete(place.resolve(failed + ".sha256"));
+        Files.move(place.resolve(failed), place.resolve(failed + ".part"));
+        List<String> others =
+                List.of(
+                        "a.qs",
+                        "quorate-20200101T000000.000Z.qs",
+                        "quorate-20200101T000000.000Z.qs.copy");
         for (String name : others) Files.createFile(place.resolve(name));
-        Files.createFile(place.resolve("quorate-20200101T000000.000Z.qs"));
-        Files.createFile(place.resolve("quorate-20200102T000000.000Z.qs.part"));
         assertEquals("{\"backups\":[]}\n", backup(0, "list DIR/backups -o json").out());
-        List<String> saved = withChecksums(save("--keep 1"));
+        List<String> saved = filesOf(save("--keep 1"));
         assertEquals(Stream.concat(others.stream(), saved.stream()).toList(), files(place));
     }
 
     @Test
-    void aBackupFromTheFuturePushesOutNoOther() throws IOException {
+    void aBackupFromTheFutureIsAsOldAsItsSequenceNumberSays() throws IOException {
         String future = plant(Instant.now().plus(Duration.ofDays(1)));
         String first = save("--keep 2");
+        assertEquals(filesOf(first, future), files(place));
+        assertTrue(backup(0, "fetch DIR/backups DIR/x").out().contains(first));
         String second = save("--keep 2");
-        assertEquals(withChecksums(first, second, future), files(place));
+        assertEquals(filesOf(first, second), files(place));
+    }
+
+    @Test
+    void theBackupsFromBeforeAWipeStayUntilTheirHistoryIsDeleted() {
+        String good = save("--keep 1");
+        cluster.historyId = 2;
+        String command = "delete " + place + " --history 0000000000000001";
+        assertSays("run 'kvctl backup " + command + "'", backup(0, "save DIR/backups --keep 1"));
+        String empty = save("--keep 1");
+        assertEquals(filesOf(good, empty), files(place));
+
+        String listed = backup(0, "list DIR/backups").out();
+        assertTrue(listed.matches("(?s).*" + good + "[^\n]* 0000000000000001 .*"), listed);
+        KvctlRun stopped = backup(1, "fetch DIR/backups DIR/x");
+        assertSays("ends with " + good, stopped);
+        assertSays("ends with " + empty, stopped);
+        backup(0, "fetch DIR/backups DIR/x --name " + good);
+
+        assertSays("nothing was deleted", backup(1, command + ",3"));
+        assertEquals("deleted " + good + "\n", backup(0, command).out());
+        assertEquals(filesOf(empty), files(place));
+    }
+
+    @Test
+    void aBackupWithADamagedManifestIsKept() throws IOException {
+        String name = save("--keep 1");
+        Path manifest = place.resolve(name + ".manifest");
+        Files.writeString(manifest, Files.readString(manifest).replace("ce: 1", "ce: 0"));
+        assertSays("--history unknown", backup(0, "save DIR/backups --keep 1"));
+        assertEquals(
+                "deleted " + name + "\n", backup(0, "delete DIR/backups --history unknown").out());
+    }
+
+    @Test
+    void theFilesBesideABackupMayBeWrittenByOtherTools() throws IOException {
+        String name = save("--keep 1");
+        Path checksum = place.resolve(name + ".sha256");
+        String hash = Files.readString(checksum).substring(0, 64);
+        List<String> forms =
+                List.of(
+                        hash + "  /mnt/my backups/" + name + "\r\n",
+                        "\ufeff" + hash.toUpperCase(Locale.ROOT) + " *.\\" + name,
+                        "SHA256 (" + name + ") = " + hash + "\n\n",
+                        "0".repeat(64) + "  " + name + ".manifest\n" + hash + "  " + name + "\n",
+                        hash);
+        for (String form : forms) {
+            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+                Files.writeString(checksum, form, charset);
+                backup(0, "fetch DIR/backups DIR/x");
+                Files.delete(directory.resolve("x"));
+            }
+        }
+        Files.writeString(checksum, "");
+        assertSays("may itself be sound", backup(1, "fetch DIR/backups DIR/x"));
+
+        Path manifest = place.resolve(name + ".manifest");
+        Files.writeString(manifest, "\ufeff" + Files.readString(manifest).replace("\n", "\r\n"));
+        assertEquals(filesOf(save("--keep 1")), files(place));
     }
 
     @Test
@@ -125,7 +198,7 @@ final class BackupCommandTest {
         String good = save("--keep 1");
         cluster.depose();
         assertSays("acknowledged writes may be missing", backup(1, "save DIR/backups --keep 1"));
-        assertEquals(withChecksums(good), files(place));
+        assertEquals(filesOf(good), files(place));
     }
 
     /** A disk that returns other bytes than it got, and then refuses to delete the file. */
@@ -200,6 +273,7 @@ final class BackupCommandTest {
                     2 | fetch DIR DIR/x --identity DIR/none            | --identity names no file
                     5 | save DIR/not/mounted                           | no such directory
                     5 | list DIR/none                                  | no such directory
+                    2 | delete DIR                                     | --history
                     1 | fetch DIR DIR/x                                | has no backup
                     """)
     void wrongInputIsNamedAndLeavesNothing(int code, String line, String words) {
@@ -226,12 +300,29 @@ final class BackupCommandTest {
         cluster.depose();
         try (var schedule = new Schedule("--keep 1 --every 20m --metrics-listen")) {
             schedule.await("\nquorate_backup_failures_total [1-9]");
-            assertEquals(withChecksums(name), files(place));
+            assertEquals(filesOf(name), files(place));
             cluster.elect(cluster.member(1));
             schedule.await("timestamp_seconds (?!" + recent.getEpochSecond() + ")\\d{10}\n");
             KvctlRun ended = schedule.end();
             assertTrue(ended.out().matches("saved .*\ndeleted " + name + "\n"), ended.out());
             assertSays("nothing was saved; trying again in 1 s", ended);
+        }
+    }
+
+    /** The history 0 is that of a cluster whose members are not all upgraded. */
+    @ParameterizedTest
+    @CsvSource({"2, 1, of other histories", "0, 2, has no id yet"})
+    void aScheduleNeitherCountsNorDeletesTheBackupsOfOthers(
+            long history, int foreign, String warning) throws Exception {
+        Instant recent = Instant.now().minus(Duration.ofMinutes(30));
+        String other = plant(recent);
+        cluster.historyId = history;
+        try (var schedule = new Schedule("--keep 1 --every 1h --metrics-listen")) {
+            schedule.await("timestamp_seconds (?!" + recent.getEpochSecond() + ")\\d{10}\n");
+            schedule.await("\nquorate_backup_foreign_backups " + foreign + "\n");
+            KvctlRun ended = schedule.end();
+            assertSays(warning, ended);
+            assertEquals(filesOf(other, ended.out().split("[ ,]", -1)[1]), files(place));
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.api.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
+import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.Permit;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
@@ -9,6 +10,7 @@ import io.quorate.core.access.Access;
 import io.quorate.core.access.Right;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.table.LineageTable;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
@@ -19,6 +21,8 @@ import io.quorate.v1.CheckChangeRequest;
 import io.quorate.v1.CheckResponse;
 import io.quorate.v1.CheckStopRequest;
 import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.LineageRequest;
+import io.quorate.v1.LineageResponse;
 import io.quorate.v1.NewMember;
 import io.quorate.v1.PromoteMembersRequest;
 import io.quorate.v1.RemoveMembersRequest;
@@ -60,6 +64,32 @@ record ClusterService(GroupContext group, StatusBuilder description, MembershipS
         boolean isTenant =
                 permit.authorize(state, user -> !user.user().hasHome()) != Access.ALLOWED;
         return StatusBuilder.withoutDetails(isTenant ? description.forTenant(status) : status);
+    }
+
+    @Override
+    public void lineage(LineageRequest request, StreamObserver<LineageResponse> responses) {
+        group.failures().requireFirstGroup();
+        group.read(
+                ReplicaInput.ReadLevel.LINEARIZABLE,
+                responses,
+                (state, position) -> Responses.send(responses, lineage(state, position)));
+    }
+
+    private LineageResponse lineage(KeyValueMachine state, ReplicaPosition position) {
+        var response = LineageResponse.newBuilder();
+        for (LineageTable.History history : state.lineage().committed()) {
+            response.addHistoriesBuilder()
+                    .setId(history.id())
+                    .setBaseRevision(history.baseRevision())
+                    .setOrigin(
+                            switch (history.origin()) {
+                                case NEW_CLUSTER -> LineageResponse.Origin.ORIGIN_NEW_CLUSTER;
+                                case UPGRADE -> LineageResponse.Origin.ORIGIN_UPGRADE;
+                                case RESTORE -> LineageResponse.Origin.ORIGIN_RESTORE;
+                                case FAILOVER -> LineageResponse.Origin.ORIGIN_FAILOVER;
+                            });
+        }
+        return response.setHeader(ReadLevel.LINEARIZABLE.header(group.headers(), position)).build();
     }
 
     @Override

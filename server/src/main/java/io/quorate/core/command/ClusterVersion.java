@@ -90,6 +90,9 @@ public final class ClusterVersion {
     /** The version since which group 1 keeps the high-water marks of revisions. */
     public static final int WITH_REVISION_MARKS = 10;
 
+    /** The version since which each history of a cluster has a random id. */
+    public static final int WITH_HISTORY_IDS = 10;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_SAFE_RECOVERY;
 

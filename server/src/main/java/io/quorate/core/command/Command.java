@@ -274,6 +274,9 @@ public sealed interface Command {
     /** Raises the {@link ClusterVersion} to one that all members know. It is never lowered. */
     record RaiseVersion(int version) implements Internal {}
 
+    /** Gives the cluster's current history a random id other than 0, unless it has one. */
+    record SetHistoryId(long id) implements Internal {}
+
     /**
      * Compares the state hashes that the members reported for an earlier log entry. When a member
      * applies this command, it also records its current state hash for the next comparison.

@@ -67,6 +67,7 @@ public final class CommandCodec {
     private static final int CHANGE_PLACEMENT = 52;
     private static final int LOAD = 53;
     private static final int CREATE_PARTITIONED_KEYSPACE = 54;
+    private static final int SET_HISTORY_ID = 61;
     private static final int RECORD_REVISION = 62;
 
     private static final int NO_FLAGS = 0;
@@ -163,6 +164,7 @@ public final class CommandCodec {
                     head(to, DELETE_KEYSPACE).varint(delete.keyspace());
             case Command.ExpireLeases due -> head(to, EXPIRE_LEASES).varint(due.nanos());
             case Command.RaiseVersion raise -> head(to, RAISE_VERSION).varint(raise.version());
+            case Command.SetHistoryId(long id) -> head(to, SET_HISTORY_ID).fixedLong(id);
             case Command.By by -> write(to, by);
             case Command.ChangeAccounts(AccountChange change) ->
                     AccountCodec.write(head(to, CHANGE_ACCOUNTS), change);
@@ -324,6 +326,7 @@ public final class CommandCodec {
                             decode(reader.rest()));
             case CHANGE_ACCOUNTS -> new Command.ChangeAccounts(AccountCodec.change(reader));
             case SET_RIGHTS -> new Command.SetRights(AccountCodec.decode(reader.rest()));
+            case SET_HISTORY_ID -> new Command.SetHistoryId(reader.fixedLong());
             case RAISE_VERSION -> new Command.RaiseVersion(reader.intVarint());
             default -> TxnCodec.read(reader, kind);
         };

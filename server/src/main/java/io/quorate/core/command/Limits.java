@@ -290,6 +290,7 @@ public final class Limits {
             case Command.RecordRevision _ -> Optional.of("clients cannot record revisions");
             case Command.SetSites _ -> Optional.of("clients cannot set sites");
             case Command.ChangePlacement _ -> Optional.of("clients cannot change the placement");
+            case Command.SetHistoryId _ -> Optional.of("clients cannot set the history's id");
             case Command.KeepState _ -> Optional.of("clients cannot choose a state");
             case Command.CompareDigests _ -> Optional.of("clients cannot report digests");
             case Command.RaiseVersion _ ->

@@ -52,6 +52,7 @@ import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LastPromotion;
 import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.state.table.LineageTable;
 import io.quorate.core.state.table.LoadProgress;
 import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.state.table.LogTimeTable;
@@ -114,6 +115,7 @@ public final class KeyValueMachine {
     private IncrementalDigest digest;
     private CorruptionCheckTable comparison;
     private ClusterVersionTable version;
+    private LineageTable lineage;
     private LoadTable load;
     private KeyspaceLoader loader;
     private RangeCounts counts;
@@ -161,6 +163,7 @@ public final class KeyValueMachine {
         this.members = new MembersTable(store, digest);
         this.comparison = new CorruptionCheckTable(store);
         this.version = new ClusterVersionTable(store, digest);
+        this.lineage = new LineageTable(store, digest);
         this.clients = new ClientTable(store, digest, pending.cost());
         this.leases = new LeaseTable(store, digest, pending.cost(), cache);
         this.keyspaces = new KeyspaceTable(store, digest);
@@ -191,6 +194,7 @@ public final class KeyValueMachine {
                         txns.rows(),
                         comparison,
                         version,
+                        lineage,
                         load,
                         digest);
         var entryChanges =
@@ -315,6 +319,11 @@ public final class KeyValueMachine {
     /** The cluster version, as of the last applied entry. */
     public int clusterVersion() {
         return version.committed();
+    }
+
+    /** The ids of the cluster's history and its ancestors; empty except in the metadata group. */
+    public LineageTable lineage() {
+        return lineage;
     }
 
     /** Whether this is the state of group 1, which also holds the cluster's list of keyspaces. */
@@ -503,7 +512,8 @@ public final class KeyValueMachine {
             case MEMBERSHIP -> {
                 Optional<Members> before = members.committed();
                 Outcome outcome = members.change(entry.payload());
-                if (beginsEpoch(entry))
+                if (beginsEpoch(entry)) {
+                    lineage.beginEpoch(LineageTable.Origin.FAILOVER, pending.revision());
                     new PromotionEpoch(
                                     store,
                                     digest,
@@ -514,7 +524,7 @@ public final class KeyValueMachine {
                                     accounts,
                                     txns)
                             .begin(entry, before, epoch, time.now(), batch);
-                else if (members.now().ids().size() == 1) allowForLostEntries();
+                } else if (members.now().ids().size() == 1) allowForLostEntries();
                 yield outcome;
             }
             case COMMAND -> {
@@ -552,6 +562,12 @@ public final class KeyValueMachine {
                         && raise.version() >= ClusterVersion.WITH_MULTI_TXNS;
         if (bringsTxns && members.now().ids().size() == 1 && !members.now().removed().isEmpty())
             txns.skipNumbers();
+        // A new cluster goes from the first version straight to the newest.
+        boolean bringsHistoryIds =
+                version.now() > ClusterVersion.FIRST
+                        && version.now() < ClusterVersion.WITH_HISTORY_IDS
+                        && raise.version() >= ClusterVersion.WITH_HISTORY_IDS;
+        if (bringsHistoryIds && isOfFirstGroup()) lineage.upgraded(pending.revision());
         return version.raise(raise);
     }
 
@@ -585,6 +601,7 @@ public final class KeyValueMachine {
             case Command.SkipRevisions(long revision) -> skipTo(revision);
             case Command.Load step -> loader.apply(step, now, batch);
             case Command.RaiseVersion raise -> raiseVersion(raise);
+            case Command.SetHistoryId set -> lineage.setId(set, pending.revision());
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create ->

@@ -13,6 +13,7 @@ import io.quorate.core.state.table.CorruptionCheckTable;
 import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceTable;
+import io.quorate.core.state.table.LineageTable;
 import io.quorate.core.state.txn.TxnRows;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
@@ -95,6 +96,9 @@ final class RestoreEpoch {
                 .map(row -> Directory.decode(row).restored(clusterId, founders).encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
         restoreAccounts();
+        var lineage = new LineageTable(store, digest);
+        lineage.beginEpoch(LineageTable.Origin.RESTORE, saved.revision());
+        lineage.write(batch);
         var keyspaces = new KeyspaceTable(store, digest);
         keyspaces.skipNumbers(next.keyspacesJump());
         keyspaces.write(batch);

@@ -224,6 +224,13 @@ class BackupRestorerTest {
         assertRefused(restoring("n1"), "the file does not exist");
         Files.writeString(file, "once upon a time there was a file that was no snapshot at all");
         assertRefused(restoring("n1"), "it is no snapshot");
+        Files.writeString(file, "age-encryption.org/v1\n-> X25519 key\n");
+        assertRefused(
+                restoring("n1"), "it is encrypted: get a plain copy with 'kvctl backup fetch");
+        Files.writeString(file, "-----BEGIN AGE ENCRYPTED FILE-----\n");
+        assertRefused(restoring("n1"), "decrypt it first");
+        Files.write(file, new byte[] {0x1f, (byte) 0x8b, 8});
+        assertRefused(restoring("n1"), "it is compressed");
         assertFalse(Files.exists(directory.resolve("n1")));
     }
 

@@ -166,6 +166,7 @@ class CommandCodecTest {
                             OptionalLong.of(0)),
                     new Command.DeleteKeyspace(Integer.MAX_VALUE),
                     new Command.RaiseVersion(2),
+                    new Command.SetHistoryId(-3),
                     new Command.ExpireLeases(Long.MAX_VALUE),
                     new Command.Once(
                             9,

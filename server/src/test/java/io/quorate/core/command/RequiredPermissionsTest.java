@@ -160,6 +160,7 @@ final class RequiredPermissionsTest {
                 new Command.CompactOlder(1),
                 new Command.SetZones(Zones.NONE),
                 new Command.RaiseVersion(1),
+                new Command.SetHistoryId(1),
                 new Command.CompareDigests(DigestReports.NONE),
                 new Command.KeepState(new NodeId("n1")));
     }

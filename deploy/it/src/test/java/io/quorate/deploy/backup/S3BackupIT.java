@@ -79,6 +79,7 @@ class S3BackupIT {
         server = new SeaweedFs(Files.createDirectory(directory.resolve("seaweedfs")));
         server.start();
         cluster = LocalCluster.started("s3-backup", 1);
+        cluster.awaitNewestVersion();
         cluster.kvctl(0, "put", "greeting", "hello");
     }
 
@@ -90,15 +91,22 @@ class S3BackupIT {
         others.forEach(key -> server.put(key, "not a backup here"));
         server.put("keep/" + old, "an upload that was never checked");
         assertEquals(List.of(), list("s3://backups/keep"));
+        server.put("keep/" + old + ".sha256", "now it is a backup without a manifest");
 
         List<String> saved = new ArrayList<>();
         for (int i = 0; i < 3; i++)
             saved.add(names(backup(0, "save", "s3://backups/keep", "--keep", "2")).getFirst());
 
+        assertSays(
+                "unrelated or forked", backup(1, "fetch", "s3://backups/keep", directory + "/x"));
+        assertEquals(
+                List.of(old),
+                names(backup(0, "delete", "s3://backups/keep", "--history", "unknown")));
         assertEquals(saved.subList(1, 3), list("s3://backups/keep/"));
         List<String> expected = new ArrayList<>(others);
         for (String name : saved.subList(1, 3))
-            expected.addAll(List.of("keep/" + name, "keep/" + name + ".sha256"));
+            for (String suffix : List.of("", ".manifest", ".sha256"))
+                expected.add("keep/" + name + suffix);
         assertEquals(expected.stream().sorted().toList(), server.keys("keep"));
     }
 

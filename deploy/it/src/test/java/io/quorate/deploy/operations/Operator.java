@@ -188,8 +188,11 @@ final class Operator {
                 };
         ProgramResult saved = cluster.kvctl(save + " --timeout 3m").expect(0);
         assertTrue(saved.took().toMinutes() < 3, "the backup waited for a member that is away");
-        if (save.startsWith("backup"))
-            cluster.kvctl("backup fetch " + destination + " " + backup).expect(0);
+        if (!save.startsWith("backup")) return backup;
+        // The histories of earlier releases have no ids, so fetch cannot follow their restores.
+        String name =
+                OperatedMember.isThisBuild() ? "" : " --name " + saved.text().split("[ ,]", -1)[1];
+        cluster.kvctl("backup fetch " + destination + " " + backup + name).expect(0);
         return backup;
     }
 

@@ -57,6 +57,7 @@ import java.util.TreeMap;
  *   <li>{@code 'g' 'l'}: the last load of the group's keyspace ({@code LoadTable})
  *   <li>{@code 'g' 'm'}: the high-water marks of revisions ({@code RevisionMarkTable})
  *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})
+ *   <li>{@code 'g' 'y'}: the ids of the cluster's history and its ancestors ({@code LineageTable})
  *   <li>{@code 'u'}: the users and roles, or a group's copy of them ({@code AccountTable})
  *   <li>{@code 'x'} and more: transactions across groups ({@code TxnTable})
  *   <li>{@code 'd'}: the digest ({@code DigestCoverage})

@@ -1,0 +1,118 @@
+package io.quorate.cli.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.client.Lineage.History;
+import io.quorate.client.Lineage.Origin;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+
+/**
+ * Says whose a backup is. It lies beside the backup as plain text, also if the backup is encrypted.
+ *
+ * @param sequence one more than the highest at the destination when the backup began
+ * @param firstSequence that of this history's first backup there, which may be deleted by now
+ * @param revision that of group 1 in the backup
+ * @param lineage the cluster's histories, oldest first; empty before cluster version 10
+ */
+record BackupManifest(
+        long sequence, long firstSequence, long clusterId, long revision, List<History> lineage) {
+
+    /** Stands for the id of a history that has none, and of a backup without a manifest. */
+    static final String UNKNOWN = "unknown";
+
+    /** A manifest with the longest lineage has a tenth of this. */
+    static final int BYTES_MAX = 64 << 10;
+
+    private static final Pattern HEAD =
+            Pattern.compile(
+                    """
+                    quorate backup manifest 1
+                    sequence: (\\d+)
+                    first sequence: (\\d+)
+                    cluster: (\\p{XDigit}{16})
+                    revision: (\\d+)
+                    """);
+
+    private static final Pattern HISTORY =
+            Pattern.compile("history: (\\p{XDigit}{16}) (\\w+) (\\d+)\n");
+
+    /** The id of a lineage's current history, as users see it, or {@link #UNKNOWN}. */
+    static String historyOf(List<History> lineage) {
+        boolean hasId = !lineage.isEmpty() && lineage.getLast().id() != 0;
+        return hasId ? HexFormat.of().toHexDigits(lineage.getLast().id()) : UNKNOWN;
+    }
+
+    String history() {
+        return historyOf(lineage);
+    }
+
+    /** The cluster's id, as users see it. */
+    String cluster() {
+        return HexFormat.of().toHexDigits(clusterId);
+    }
+
+    boolean hasId() {
+        return !history().equals(UNKNOWN);
+    }
+
+    /** Where this backup's history stands in a lineage; empty if it is not known to be in it. */
+    OptionalInt positionIn(List<History> other) {
+        if (!hasId()) return OptionalInt.empty();
+        return IntStream.range(0, other.size())
+                .filter(i -> other.get(i).id() == lineage.getLast().id())
+                .findFirst();
+    }
+
+    String encode() {
+        var text = new StringBuilder("quorate backup manifest 1\n");
+        text.append("sequence: " + sequence + "\n");
+        text.append("first sequence: " + firstSequence + "\n");
+        text.append("cluster: " + cluster() + "\n");
+        text.append("revision: " + revision + "\n");
+        for (History its : lineage) {
+            text.append("history: " + HexFormat.of().toHexDigits(its.id()));
+            text.append(" " + its.origin().name().toLowerCase(Locale.ROOT));
+            text.append(" " + its.baseRevision() + "\n");
+        }
+        var checksum = new CRC32C();
+        checksum.update(text.toString().getBytes(UTF_8));
+        return text + "crc32c: " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
+    }
+
+    /** Empty if the lines are damaged, or of another format. */
+    static Optional<BackupManifest> decode(List<String> lines) {
+        String text = String.join("\n", lines) + "\n";
+        Matcher head = HEAD.matcher(text);
+        if (!head.lookingAt()) return Optional.empty();
+        try {
+            List<History> lineage = new ArrayList<>();
+            for (Matcher its = HISTORY.matcher(text); its.find(); ) {
+                lineage.add(
+                        new History(
+                                HexFormat.fromHexDigitsToLong(its.group(1)),
+                                Origin.valueOf(its.group(2).toUpperCase(Locale.ROOT)),
+                                Long.parseLong(its.group(3))));
+            }
+            var manifest =
+                    new BackupManifest(
+                            Long.parseLong(head.group(1)),
+                            Long.parseLong(head.group(2)),
+                            HexFormat.fromHexDigitsToLong(head.group(3)),
+                            Long.parseLong(head.group(4)),
+                            List.copyOf(lineage));
+            return Optional.of(manifest).filter(its -> its.encode().equals(text));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.cli.backup;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** The file NAME.sha256 beside a backup. People also write it themselves, with other tools. */
+final class ChecksumFile {
+
+    /** The file may list many others. A larger one is no checksum file. */
+    static final int BYTES_MAX = 1 << 20;
+
+    private static final Pattern SHA_256 = Pattern.compile("(?<![\\w/])\\p{XDigit}{64}(?![\\w/])");
+
+    private ChecksumFile() {}
+
+    /** The content in the format of {@code sha256sum}. */
+    static String encode(String name, String hash) {
+        return hash + "  " + name + "\n";
+    }
+
+    /**
+     * The file's only SHA-256, or else that on the line with the backup's name. So the name may
+     * have a path, be missing, or stand first, as {@code openssl} and BSD write it.
+     */
+    static Optional<String> hashOf(String name, List<String> lines) {
+        List<String> all = hashes(lines);
+        if (all.size() == 1) return Optional.of(all.getFirst());
+        var named = Pattern.compile(Pattern.quote(name) + "(?![\\w.])").asPredicate();
+        return hashes(lines.stream().filter(named).toList()).stream().findFirst();
+    }
+
+    private static List<String> hashes(List<String> lines) {
+        return lines.stream()
+                .flatMap(line -> SHA_256.matcher(line).results())
+                .map(MatchResult::group)
+                .map(hash -> hash.toLowerCase(Locale.ROOT))
+                .toList();
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.BackupStore.Entry;
+import io.quorate.client.Lineage;
+import io.quorate.client.Lineage.History;
+import io.quorate.client.Lineage.Origin;
+
+import java.util.List;
+
+/**
+ * Decides which backups at a destination are a cluster's own, and which of those have expired. All
+ * others are foreign: a save neither counts nor deletes them.
+ */
+final class Retention {
+
+    private final Lineage cluster;
+    private final List<Entry> entries;
+    private final List<Entry> own;
+
+    /**
+     * @param cluster the cluster's histories, at a revision that its newest backup does not exceed
+     * @param entries the backups and the remains of failed uploads, oldest first
+     */
+    Retention(Lineage cluster, List<Entry> entries) {
+        this.cluster = cluster;
+        this.entries = entries;
+        this.own = entries.stream().filter(its -> isCurrent(its) || isBeforeFailover(its)).toList();
+    }
+
+    private String history() {
+        return BackupManifest.historyOf(cluster.histories());
+    }
+
+    /** Whether the cluster's history has an id. Without one, no backup is provably its own. */
+    boolean hasId() {
+        return !history().equals(BackupManifest.UNKNOWN);
+    }
+
+    /** A backup that is ahead of the cluster is from before its disks were rolled back. */
+    private boolean isCurrent(Entry entry) {
+        return hasId()
+                && entry.history().equals(history())
+                && entry.revision() <= cluster.header().revision();
+    }
+
+    /**
+     * Whether the entry is from before failovers of this cluster, and a later backup of its history
+     * makes it dispensable. The last one may hold writes that the failover lost. If that history
+     * went on saving beside this one, it is a cluster of its own.
+     */
+    private boolean isBeforeFailover(Entry entry) {
+        List<History> lineage = cluster.histories();
+        int at = entry.manifest().map(its -> its.positionIn(lineage).orElse(-1)).orElse(-1);
+        if (at < 0 || at == lineage.size() - 1) return false;
+        List<History> since = lineage.subList(at + 1, lineage.size());
+        long last =
+                entries.stream()
+                        .filter(its -> its.isComplete() && its.history().equals(entry.history()))
+                        .mapToLong(Entry::sequence)
+                        .max()
+                        .orElse(0);
+        return since.stream().allMatch(its -> its.origin() == Origin.FAILOVER)
+                && entry.sequence() < last
+                && last < firstSequence();
+    }
+
+    private long nextSequence() {
+        return entries.stream().mapToLong(Entry::sequence).max().orElse(0) + 1;
+    }
+
+    private long firstSequence() {
+        return entries.stream()
+                .filter(this::isCurrent)
+                .flatMap(its -> its.manifest().stream())
+                .mapToLong(BackupManifest::firstSequence)
+                .min()
+                .orElseGet(this::nextSequence);
+    }
+
+    /** The manifest for the cluster's next backup, which has this revision of group 1. */
+    BackupManifest nextManifest(long revision) {
+        long clusterId = cluster.header().clusterId();
+        return new BackupManifest(
+                nextSequence(), firstSequence(), clusterId, revision, cluster.histories());
+    }
+
+    /** The backups of the cluster's current history, which a schedule counts. */
+    List<Entry> current() {
+        return entries.stream().filter(its -> its.isComplete() && isCurrent(its)).toList();
+    }
+
+    List<Entry> foreign() {
+        return entries.stream().filter(its -> its.isComplete() && !own.contains(its)).toList();
+    }
+
+    /** The histories of the foreign backups that can be deleted without the current ones. */
+    List<String> foreignHistories() {
+        return foreign().stream()
+                .map(Entry::history)
+                .filter(its -> !its.equals(history()))
+                .distinct()
+                .toList();
+    }
+
+    /** The own backups and remains that are older than the {@code count} backups up to one. */
+    List<Entry> expired(int count, Entry newest) {
+        List<Entry> backups = own.stream().filter(Entry::isComplete).toList();
+        int oldestKept = backups.indexOf(newest) + 1 - count;
+        return oldestKept < 0 ? List.of() : own.subList(0, own.indexOf(backups.get(oldestKept)));
+    }
+}
