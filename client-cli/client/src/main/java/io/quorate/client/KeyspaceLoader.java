@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -126,6 +127,25 @@ public final class KeyspaceLoader {
      */
     public Comparison compare(Iterator<KeyValue> keys) {
         return differences(keys, difference -> {});
+    }
+
+    /**
+     * The keys that the keyspace has so far, in ascending order. They are read a page at a time.
+     */
+    public Iterator<KeyValue> keys() {
+        var held = new HeldKeys(new KeyspaceDump(client));
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return held.hasNext();
+            }
+
+            @Override
+            public KeyValue next() {
+                if (!hasNext()) throw new NoSuchElementException();
+                return Wire.keyValue(held.next());
+            }
+        };
     }
 
     /** Passes on each key that must be stored, or removed if its version is 0. */

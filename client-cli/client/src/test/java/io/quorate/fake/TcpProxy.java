@@ -104,6 +104,11 @@ public final class TcpProxy implements AutoCloseable {
         gate.release();
     }
 
+    /** Forgets the connections that it has now. It carries later ones. */
+    public void forgetConnections() {
+        connections.forEach(each -> each.isForgotten = true);
+    }
+
     /** Waits until each connection has ended or is forgotten. */
     public void awaitNoConnections() {
         long end = System.nanoTime() + DRAIN_DEADLINE.toNanos();
@@ -138,6 +143,7 @@ public final class TcpProxy implements AutoCloseable {
         private final long openedAtNanos = System.nanoTime();
         private volatile long usedAtNanos = openedAtNanos;
         private volatile String opening = "";
+        private volatile boolean isForgotten;
 
         Connection(Socket caller, List<String> addresses) {
             this.caller = caller;
@@ -145,7 +151,9 @@ public final class TcpProxy implements AutoCloseable {
         }
 
         boolean isActive() {
-            return !caller.isClosed() && System.nanoTime() - usedAtNanos < idleTimeoutNanos;
+            return !caller.isClosed()
+                    && !isForgotten
+                    && System.nanoTime() - usedAtNanos < idleTimeoutNanos;
         }
 
         void serve() {

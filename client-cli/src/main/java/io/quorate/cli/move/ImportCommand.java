@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.move.RevisionImportReport.Goal;
 import io.quorate.cli.move.source.DumpFile;
 import io.quorate.cli.move.source.DumpFormat;
 import io.quorate.cli.move.source.EtcdAccess;
@@ -111,11 +112,19 @@ public final class ImportCommand extends MoveCommand {
                             + " the lag. The same command without --follow finishes.")
     private boolean follows;
 
+    @Option(
+            names = "--quiet-period",
+            paramLabel = "TIME",
+            description =
+                    "With --keep-revisions: finish only if etcd gets no put for this long, up to"
+                            + " 1h. Choose more than the period of its slowest writer. Default: 5s")
+    private Duration quietPeriod = Duration.ofSeconds(5);
+
     @Override
     protected int run(KvClient client) throws IOException {
         Optional<EtcdAccess> etcd = etcdOptions.access(this);
         if (keepsRevisions) return importRevisions(client, etcd);
-        rejectOptions("without --keep-revisions", "--follow");
+        rejectOptions("without --keep-revisions", "--follow", "--quiet-period");
         boolean hasNoSource = file.isEmpty() && etcd.isEmpty() && streams().inIsTerminal();
         if (hasNoSource || (file.isPresent() && etcd.isPresent())) {
             throw usageError("give either FILE or --from-etcd HOST:PORT");
@@ -152,7 +161,10 @@ public final class ImportCommand extends MoveCommand {
             throw usageError("--keep-revisions copies all keys, and takes no --prefix");
         if (isDry) throw usageError("--keep-revisions has no --dry-run");
         rejectOptions("with --keep-revisions", "--checkpoint", "--format", "--fallback-ttl");
-        var goal = follows ? RevisionImportReport.Goal.FOLLOW : RevisionImportReport.Goal.FINISH;
+        if (follows) rejectOptions("with --follow", "--quiet-period");
+        if (quietPeriod.compareTo(Duration.ofHours(1)) > 0)
+            throw usageError("--quiet-period is at most 1h");
+        Goal goal = follows ? new Goal.Follow() : new Goal.Finish(quietPeriod);
         return new RevisionImportReport(this).run(client.keyspaces(), etcd.get(), goal);
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.cli.move;
 
 import io.quorate.cli.base.Interruption;
+import io.quorate.cli.move.SourceCheck.Verdict;
 import io.quorate.cli.move.source.EtcdHistory;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.move.source.MoveException.Why;
@@ -33,9 +34,6 @@ final class RevisionImport {
     /** How often a finish catches up with deletes, which etcd makes when leases expire. */
     private static final int CATCH_UPS_MAX = 10;
 
-    /** How long etcd must go without a put before the finish, so that busy writers are noticed. */
-    private static final Duration QUIET_MIN = Duration.ofMillis(500);
-
     /** How long etcd may send no event although it is ahead. Its revisions may have a gap. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
@@ -63,6 +61,10 @@ final class RevisionImport {
 
     private boolean isLoading;
     private boolean isFinishSent;
+
+    /** Whether this process has begun the load, or has found that its etcd is the source. */
+    private boolean knowsSource;
+
     private int restarts;
 
     /** Whether the next attempt must begin again at etcd's newest revision. */
@@ -161,14 +163,18 @@ final class RevisionImport {
         }
     }
 
-    /** Catches up and opens the keyspace. Returns nothing if another process has opened it. */
-    Optional<Finished> finish() {
+    /**
+     * Catches up and opens the keyspace. Returns nothing if another process has opened it.
+     *
+     * @param quiet how long etcd must go without a put, so that its writers are noticed
+     */
+    Optional<Finished> finish(Duration quiet) {
         while (true) {
             try {
                 Optional<EtcdHistory.Events> resumed = resume();
                 if (resumed.isEmpty()) return Optional.empty();
                 try (EtcdHistory.Events events = resumed.get()) {
-                    return Optional.of(finish(events));
+                    return Optional.of(finish(events, quiet));
                 }
             } catch (KvException | MoveException failure) {
                 prepareRestart(failure);
@@ -176,13 +182,13 @@ final class RevisionImport {
         }
     }
 
-    private Finished finish(EtcdHistory.Events events) {
+    private Finished finish(EtcdHistory.Events events, Duration quiet) {
         KeyspaceLoader load = loader.orElseThrow();
         // The first round may be long, and writers may stop during it.
         catchUp(events);
         catchUp(events);
         long stopped = events.complete();
-        long quietNanos = System.nanoTime() + QUIET_MIN.toNanos();
+        long quietNanos = System.nanoTime() + quiet.toNanos();
         Map<Long, Duration> leases = etcd.leases();
         boolean isEqual = false;
         for (int round = 0; round < CATCH_UPS_MAX && lastPutRevision <= stopped; round++) {
@@ -197,8 +203,8 @@ final class RevisionImport {
                             "the copy differs from etcd in "
                                     + MoveCommand.keys(comparison.differences()));
             }
-            MoveException.check(
-                    () -> interruption.await(Duration.ofNanos(quietNanos - System.nanoTime())));
+            while (lastPutRevision <= stopped && System.nanoTime() - quietNanos < 0)
+                apply(events, events.complete());
             catchUp(events);
             if (!isEqual || events.complete() != last) continue;
             load.leases(leases);
@@ -257,6 +263,7 @@ final class RevisionImport {
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
+        state.loading().ifPresent(load -> checkSource(load, oldest));
         // The keyspace may have only a part of its last revision, so that one is read again.
         // It must be above the compacted one, of which etcd has dropped the deletes.
         Optional<KeyspaceState.Progress> usable =
@@ -272,6 +279,7 @@ final class RevisionImport {
                         : keyspaces.beginLoad(target, etcd.name(), base);
         loader = Optional.of(load);
         isLoading = true;
+        knowsSource = true;
         mustRestart = false;
         isMerging = usable.filter(RevisionImport::hasEvents).isEmpty();
         long first = isMerging ? load.baseRevision() + 1 : reached;
@@ -279,6 +287,24 @@ final class RevisionImport {
         isMerging = false;
         lastEventNanos = System.nanoTime();
         return Optional.of(etcd.events(first));
+    }
+
+    /** Throws before anything of another etcd gets into the keyspace. */
+    private void checkSource(KeyspaceState.Progress load, long oldest) {
+        var verdict = SourceCheck.of(keyspaces.continueLoad(target, load).keys(), etcd, oldest);
+        if (verdict == Verdict.SAME || (verdict == Verdict.UNKNOWN && knowsSource)) return;
+        String why =
+                verdict == Verdict.OTHER
+                        ? " is loading from another etcd with the same cluster id, since this one"
+                                + " never had some of its keys"
+                        : " may be loading from another etcd with the same cluster id, since this"
+                                + " one has none of the keys that were compared";
+        throw new MoveException(
+                Why.UNFIT_KEYSPACE,
+                "the keyspace "
+                        + target.name()
+                        + why
+                        + ": check --from-etcd, or delete the keyspace and import again");
     }
 
     private static boolean hasEvents(KeyspaceState.Progress load) {

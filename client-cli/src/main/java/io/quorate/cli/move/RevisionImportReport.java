@@ -13,14 +13,17 @@ import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Runs {@code kvctl import --keep-revisions}, and prints how it goes. */
 final class RevisionImportReport implements RevisionImport.Listener {
 
-    enum Goal {
-        FOLLOW,
-        FINISH
+    sealed interface Goal {
+        record Follow() implements Goal {}
+
+        /** {@code quiet} is how long etcd must go without a put. */
+        record Finish(Duration quiet) implements Goal {}
     }
 
     private final MoveCommand command;
@@ -40,9 +43,11 @@ final class RevisionImportReport implements RevisionImport.Listener {
             try (var etcd = new EtcdHistory(access, command.globals().timeout())) {
                 var run = new RevisionImport(keyspaces, state, etcd, command.interruption(), this);
                 begun = Optional.of(run);
-                if (goal == Goal.FOLLOW) run.follow();
+                if (goal instanceof Goal.Follow) run.follow();
                 Optional<RevisionImport.Finished> finished =
-                        goal == Goal.FINISH ? run.finish() : Optional.empty();
+                        goal instanceof Goal.Finish(Duration quiet)
+                                ? run.finish(quiet)
+                                : Optional.empty();
                 if (finished.isPresent()) return print(finished.get());
                 return command.print(
                         "the import is finished, and the keyspace " + keyspace + " is open",
@@ -52,7 +57,7 @@ final class RevisionImportReport implements RevisionImport.Listener {
             boolean isLoading =
                     state.loading().isPresent()
                             || begun.filter(RevisionImport::isLoading).isPresent();
-            if (goal == Goal.FOLLOW && isLoading && command.wasInterrupted()) {
+            if (goal instanceof Goal.Follow && isLoading && command.wasInterrupted()) {
                 return command.print(
                         "the keyspace "
                                 + keyspace

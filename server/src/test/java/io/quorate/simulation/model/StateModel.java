@@ -216,7 +216,10 @@ public final class StateModel {
                     commands.addOutcome(command, leases.look(look.lease(), time));
             case Command.RevokeLease revoke ->
                     commands.addOutcome(command, revoke(effect, revoke.lease()));
-            case Command.CompareDigests _, Command.RecordRevision _, Command.KeepState _, Command.SetHistoryId _ -> {}
+            case Command.CompareDigests _,
+                    Command.RecordRevision _,
+                    Command.KeepState _,
+                    Command.SetHistoryId _ -> {}
             case Command.RaiseVersion(int raised) -> versionIs(raised);
             case Command.ChangeRing change -> keyspaces.directory().changed(change);
             case Command.SetZones(Zones zones) -> keyspaces.directory().zonesAre(zones);

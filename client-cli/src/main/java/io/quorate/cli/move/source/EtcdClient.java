@@ -79,6 +79,12 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return call(KVGrpc.getRangeMethod(), request.build());
     }
 
+    /** Reads a key with its value at a revision. */
+    Optional<KeyValue> get(Bytes key, long revision) {
+        var request = RangeRequest.newBuilder().setKey(bound(key)).setRevision(revision);
+        return kvs(call(KVGrpc.getRangeMethod(), request.build())).stream().findFirst();
+    }
+
     private static ByteString bound(Bytes key) {
         return key.isEmpty() ? UNBOUNDED : ByteString.copyFrom(key.toArray());
     }
@@ -138,9 +144,9 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return EtcdWatch.start(over, create.build());
     }
 
-    /** Makes the next call connect at once, however many attempts have failed. */
+    /** Makes the next call open a new connection: a proxy may have dropped this one in silence. */
     void reconnect() {
-        channel.resetConnectBackoff();
+        channel.enterIdle();
     }
 
     /** Calls etcd. If the auth token has expired, signs in again and retries once. */

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -129,6 +130,11 @@ public final class EtcdHistory implements AutoCloseable {
         };
     }
 
+    /** A key as it was at a revision; empty if it did not exist then. */
+    public Optional<KeyValue> key(Bytes key, long revision) {
+        return read(() -> etcd.get(key, revision));
+    }
+
     /** Throws if etcd has a lease that Quorate cannot keep. */
     public void checkLeases() {
         checkIds(read(etcd::leases));
@@ -228,7 +234,7 @@ public final class EtcdHistory implements AutoCloseable {
         }
     }
 
-    /** Makes the next request connect at once, however many attempts have failed. */
+    /** Makes the next request open a new connection, at once. */
     public void reconnect() {
         etcd.reconnect();
     }

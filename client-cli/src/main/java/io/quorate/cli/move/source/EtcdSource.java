@@ -58,6 +58,14 @@ public final class EtcdSource implements Source {
     @Override
     public List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException {
         try {
+            // Each etcd with the default name and peer URL has the same cluster id.
+            if (after.entries() > 0 && etcd.get(after.lastKey(), after.revision()).isEmpty())
+                throw new MoveException(
+                        Why.CANNOT_RESUME,
+                        "the checkpoint is of another etcd, since etcd at "
+                                + address
+                                + " lacks its last key: check the address, or delete the"
+                                + " checkpoint to begin again");
             Bytes start = after.entries() == 0 ? prefix : successor(after.lastKey());
             while (true) {
                 RangeResponse page = page(start, prefix.prefixEnd(), after.revision());

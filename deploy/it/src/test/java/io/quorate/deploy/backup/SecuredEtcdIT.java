@@ -94,7 +94,7 @@ class SecuredEtcdIT {
     void keepingRevisionsNeedsAUserWhoReadsAllKeys() throws IOException {
         cluster.awaitNewestVersion();
         cluster.kvctl(0, "keyspace", "create", "all", "--group", "new");
-        String options = TLS + " --keyspace all --keep-revisions";
+        String options = TLS + " --keyspace all --keep-revisions --quiet-period 100ms";
         assertRefused(1, "permission denied", options + USER + "password");
         write("of-root", "unused", "rw-------");
         options += " --etcd-user root --etcd-password-file DIR/of-root";

@@ -35,6 +35,7 @@ import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.Mvcc;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -237,17 +238,62 @@ class KeepRevisionsIT {
 
     @Test
     void aCopyThatDiffersBeginsAgain() {
-        loadWrongKeyAt(source.put(bytes("a"), ALL));
-        assertPrints(0, "the copy differs from etcd in 2 keys; beginning again", command(keyspace));
+        loadWithout("a");
+        assertPrints(0, "the copy differs from etcd in 1 key; beginning again", command(keyspace));
         assertSameKeys();
     }
 
     @Test
     void aRefusedEventMakesTheCopyBeginAgain() {
-        loadWrongKeyAt(source.put(bytes("a"), ALL));
+        loadWithout("a");
         source.delete(bytes("a"), ByteString.EMPTY);
         assertPrints(0, "deletes a key that the keyspace lacks", command(keyspace));
         assertSameKeys();
+    }
+
+    /** The keyspace has etcd's cluster id, and a key that etcd had with another value. */
+    @Test
+    void anotherEtcdWithTheSameClusterIdIsRefused() {
+        loadKey("a", source.put(bytes("a"), bytes("2")));
+        source.put(bytes("b"), ALL);
+        var before = client.keyspaces().state(keyspace).loading();
+        assertPrints(1, "is loading from another etcd", command(keyspace));
+        assertPrints(1, "is loading from another etcd", command(keyspace, "--follow"));
+        compact();
+        assertPrints(1, "is loading from another etcd", command(keyspace));
+        source.put(bytes("a"), ALL);
+        compact();
+        assertPrints(1, "may be loading from another etcd", command(keyspace));
+        assertEquals(before, client.keyspaces().state(keyspace).loading());
+    }
+
+    @Test
+    void aFinishIsRefusedIfARareWriterComesWithinTheQuietPeriod() {
+        String[] finish = importFrom(etcd.address(), "--quiet-period=1h");
+        var refused =
+                CompletableFuture.runAsync(() -> assertPrints(1, "stop etcd's writers", finish));
+        while (!Polling.within(Duration.ofSeconds(2), Duration.ofMillis(20), refused::isDone))
+            source.put(bytes("leader"), ALL);
+        refused.join();
+    }
+
+    @Test
+    void aFollowerLeavesAConnectionThatAProxyHasDropped() {
+        try (var proxy = TcpProxy.to(etcd.address());
+                var follower =
+                        new BackgroundKvctl(
+                                cluster.endpoints(),
+                                importFrom(proxy.address(), "--follow", "--timeout=2s"))) {
+            follower.awaitPrinted(" 0 behind");
+            proxy.forgetConnections();
+            follower.awaitPrinted("at revision " + source.put(bytes("a"), ALL) + ", 0 behind");
+        }
+    }
+
+    private String[] importFrom(String address, String... more) {
+        return "import --keep-revisions --keyspace %s --from-etcd %s %s"
+                .formatted(keyspace, address, String.join(" ", more))
+                .split(" ");
     }
 
     @Test
@@ -370,6 +416,7 @@ class KeepRevisionsIT {
                                 etcd.address(),
                                 "--keep-revisions"));
         Collections.addAll(words, more);
+        if (!words.contains("--follow")) words.add("--quiet-period=500ms");
         return words.toArray(String[]::new);
     }
 
@@ -388,9 +435,16 @@ class KeepRevisionsIT {
                 .beginLoad(client.keyspaces().describe(keyspace).keyspace(), sourceName(), base);
     }
 
-    private void loadWrongKeyAt(long revision) {
-        var wrong = new KeyValue(Bytes.utf8("wrong"), Bytes.EMPTY, revision, revision, 1, 0);
-        begin().apply(List.of(new KeyspaceLoader.Event(wrong, 0)));
+    /** Loads etcd, but leaves out a key that it has at the base revision. */
+    private void loadWithout(String key) {
+        source.put(bytes(key), ALL);
+        base = compact();
+        loadKey("later", source.put(bytes("later"), bytes("1")));
+    }
+
+    private void loadKey(String key, long revision) {
+        var kv = new KeyValue(Bytes.utf8(key), Bytes.utf8("1"), revision, revision, 1, 0);
+        begin().apply(List.of(new KeyspaceLoader.Event(kv, 0)));
     }
 
     private void assertSameKeys() {

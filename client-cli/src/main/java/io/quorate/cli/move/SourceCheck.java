@@ -1,0 +1,67 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.move.source.EtcdHistory;
+import io.quorate.client.KeyValue;
+
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Finds out whether an etcd is the one from which a keyspace was loaded. Its cluster id cannot
+ * tell, because each etcd with the default name and peer URL has the same. So the check looks up
+ * some of the keyspace's keys in etcd's history. Another process may go on loading meanwhile.
+ */
+final class SourceCheck {
+
+    enum Verdict {
+        SAME,
+        OTHER,
+        /** etcd has changed all these keys since, and compacted their old versions. */
+        UNKNOWN
+    }
+
+    /**
+     * So many of the oldest keys are looked up, which are the most likely to outlive a compaction.
+     * So are as many of the newest, in which etcd differs from a clone of itself.
+     */
+    private static final int SAMPLES = 16;
+
+    private SourceCheck() {}
+
+    /**
+     * @param oldest the oldest revision that etcd can read
+     */
+    static Verdict of(Iterator<KeyValue> loaded, EtcdHistory etcd, long oldest) {
+        SortedSet<KeyValue> sample = sample(loaded);
+        if (sample.isEmpty()) return Verdict.SAME;
+        if (sample.last().modRevision() > etcd.revision()) return Verdict.OTHER;
+        Verdict verdict = Verdict.UNKNOWN;
+        for (KeyValue kv : sample) {
+            long revision = kv.modRevision();
+            Optional<KeyValue> found = etcd.key(kv.key(), Math.max(oldest, revision));
+            boolean mayHaveChanged =
+                    revision < oldest
+                            && found.map(its -> its.modRevision() > revision).orElse(true);
+            if (mayHaveChanged) continue;
+            if (!found.equals(Optional.of(kv))) return Verdict.OTHER;
+            verdict = Verdict.SAME;
+        }
+        return verdict;
+    }
+
+    private static SortedSet<KeyValue> sample(Iterator<KeyValue> keys) {
+        var byAge = Comparator.comparingLong(KeyValue::modRevision).thenComparing(KeyValue::key);
+        var oldest = new TreeSet<>(byAge);
+        var newest = new TreeSet<>(byAge);
+        while (keys.hasNext()) {
+            oldest.add(keys.next());
+            if (oldest.size() > SAMPLES) newest.add(oldest.pollLast());
+            if (newest.size() > SAMPLES) newest.pollFirst();
+        }
+        newest.addAll(oldest);
+        return newest;
+    }
+}
