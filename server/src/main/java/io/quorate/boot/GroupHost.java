@@ -46,6 +46,9 @@ final class GroupHost {
      */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
+    /** How often the rings' stores are asked for damage. */
+    private static final long RING_CHECK_MILLIS = 500;
+
     private final NodeContext node;
     private final ReplicaRegistry replicas;
     private final ScheduledThreadPoolExecutor thread =
@@ -85,8 +88,10 @@ final class GroupHost {
      * the journal's thread and the loop start.
      */
     void start(GroupStorage.LogSource log) throws IOException, JournalCorruptException {
-        replicas.onRosterChange(() -> thread.execute(this::reconcile));
         node.loop().run(replicas.first()::register);
+        // Without group 1's state, no other group could tell who may call it.
+        if (replicas.first().isDormant) return;
+        replicas.onRosterChange(() -> thread.execute(this::reconcile));
         boolean areDeleted = deleteEnded();
         for (Roster.Assignment replica : roster().replicas()) {
             if (reserveDescriptors(replica.location())) host(replica, log);
@@ -99,6 +104,18 @@ final class GroupHost {
         var _ =
                 thread.scheduleWithFixedDelay(
                         this::checkDisk, 0, PlacementHost.REPORT_NANOS, TimeUnit.NANOSECONDS);
+        var _ =
+                thread.scheduleWithFixedDelay(
+                        this::checkRings, 0, RING_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkRings() {
+        List<RingRepair> due =
+                replicas.ofKind(HostedRing.class)
+                        .map(ring -> ring.repair)
+                        .filter(RingRepair::hasWork)
+                        .toList();
+        for (RingRepair repair : due) node.loop().run(repair::check);
     }
 
     /** The replicas that this node holds by the roster on its disk. */

@@ -48,6 +48,9 @@ final class HostedGroup extends HostedReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
+    /** Whether the store did not open, so that the replica has a {@link DormantEngine}. */
+    final boolean isDormant;
+
     private final GroupBudgets shares;
     private final Engine engine;
     private final Replica replica;
@@ -67,7 +70,9 @@ final class HostedGroup extends HostedReplica {
         super(node, id, id.logOf(self), storage);
         this.shares = node.budgets().shares().another();
         KvdConfig.Consensus consensus = node.config().consensus().forGroup(id);
-        this.engine = Engines.create(kind, self, consensus, storage.recovered(), shares.log());
+        this.isDormant = storage.directories().wasUnopened();
+        Engine created = Engines.create(kind, self, consensus, storage.recovered(), shares.log());
+        this.engine = isDormant ? new DormantEngine(created, node.restartForRepair()) : created;
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), log, this::status);
 

@@ -27,6 +27,7 @@ final class HostedRing extends HostedReplica {
 
     private final RingReplica replica;
     private final ServedRing served;
+    final RingRepair repair;
 
     HostedRing(NodeContext node, KeyspaceLocation location, GroupStorage<Store> storage) {
         super(node, location.group(), location.group(), storage);
@@ -53,6 +54,7 @@ final class HostedRing extends HostedReplica {
                         node.budgets().rings().another(),
                         node.budgets().shares().cache(),
                         new SecureRandom().nextLong());
+        this.repair = new RingRepair(node, id, replica, storage.directories(), states.work());
         this.served =
                 new ServedRing(
                         id,
@@ -80,11 +82,13 @@ final class HostedRing extends HostedReplica {
 
     @Override
     Progress progress() {
+        if (repair.isDamaged()) return Progress.UNAVAILABLE;
         return CatchUpCheck.of(replica.status(), node.loop().scheduler().hasSpace());
     }
 
     @Override
     boolean canServe() {
+        if (repair.isDamaged()) return false;
         if (node.peers().isRemoved()) return false;
         RingSettings settings = replica.ring().settings();
         long up = stats().replicasUp(node.loop().scheduler().dead());

@@ -74,6 +74,7 @@ public final class Node implements AutoCloseable {
     private final NodeMetrics metrics;
 
     private final Optional<AuditFile> audit;
+    private final CompletableFuture<Void> repairRequest = new CompletableFuture<>();
     private Optional<RootPasswordReset> rootReset = Optional.empty();
     private Optional<HttpServer> http = Optional.empty();
     private boolean isListening;
@@ -120,7 +121,8 @@ public final class Node implements AutoCloseable {
             throw broken;
         }
         node.rootReset = rootReset;
-        rootReset.ifPresent(reset -> reset.start(node.network.servers().root()));
+        if (!node.first.isDormant)
+            rootReset.ifPresent(reset -> reset.start(node.network.servers().root()));
         return node;
     }
 
@@ -198,7 +200,14 @@ public final class Node implements AutoCloseable {
         this.network = NodeNetwork.create(config, tls, audit, storage, threads, metrics, events);
         var context =
                 new NodeContext(
-                        config, storage.budgets(), threads, network, metrics, events, this::fail);
+                        config,
+                        storage.budgets(),
+                        threads,
+                        network,
+                        metrics,
+                        events,
+                        this::fail,
+                        () -> repairRequest.complete(null));
         this.first =
                 new HostedGroup(
                         context,
@@ -221,7 +230,13 @@ public final class Node implements AutoCloseable {
      */
     private void fail(Throwable failure) {
         stopTurns();
-        host.fatal().accept(failure);
+        if (failure instanceof JournalCorruptException corrupt) {
+            // The next start finds a hole in the journal, which the other members repair.
+            LOG.error("{}", corrupt.damage());
+            repairRequest.complete(null);
+        } else {
+            host.fatal().accept(failure);
+        }
     }
 
     /** Begins {@link #halt}: stops the event loop and the journal. Non-blocking, thread-safe. */
@@ -274,7 +289,9 @@ public final class Node implements AutoCloseable {
         // Wait until the loop has registered group 1, which holds the users. Until then the HTTP
         // port would treat authentication as off.
         threads.awaitLoop();
-        network.servers().start();
+        // Group 1's state holds the users, so clients stay out while its store is not open.
+        if (first.isDormant) network.servers().startForPeers();
+        else network.servers().start();
         var address = config.addresses().httpListen().toSocketAddress();
         var limits = HttpLimits.of(storage.budgets().descriptors().httpConnections());
         http =
@@ -364,6 +381,15 @@ public final class Node implements AutoCloseable {
     /** Completes when the promotion of a standby site requires this node to restart. */
     CompletableFuture<Void> restartRequest() {
         return network.standby().restartRequest();
+    }
+
+    /** Completes when the repair of a store or of the journal requires this node to restart. */
+    CompletableFuture<Void> repairRequest() {
+        return repairRequest;
+    }
+
+    boolean isHalted() {
+        return isHalted;
     }
 
     /** Whether a disk quota has stopped a store's writes until this node restarts. */

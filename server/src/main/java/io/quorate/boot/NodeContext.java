@@ -11,7 +11,11 @@ import io.quorate.replica.node.GroupReconciler;
 
 import java.util.function.Consumer;
 
-/** The parts of a node that all its groups share. {@code fatal} receives unrecoverable failures. */
+/**
+ * The parts of a node that all its groups share. {@code fatal} receives unrecoverable failures. Any
+ * thread may call {@code restartForRepair}, once a replica has a state that it can only start on:
+ * logs and votes are read from the journal only at a start.
+ */
 record NodeContext(
         KvdConfig config,
         ResourceBudgets budgets,
@@ -19,7 +23,8 @@ record NodeContext(
         NodeNetwork network,
         NodeMetrics metrics,
         RecentEvents events,
-        Consumer<Throwable> fatal) {
+        Consumer<Throwable> fatal,
+        Runnable restartForRepair) {
 
     NodeLoop loop() {
         return threads.loop();

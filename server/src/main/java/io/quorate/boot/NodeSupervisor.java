@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a node, and restarts it within this process when its standby site is promoted, or when space
- * is free again after a disk quota stopped its store. RocksDB resumes by itself after a full disk,
- * but must be reopened after a quota error. That loses the memtables, so the node replays its
- * journal, as at any start. Any thread may pause or stop it.
+ * Runs a node, and restarts it within this process when its standby site is promoted, to complete a
+ * repair, or when space is free again after a disk quota stopped its store. RocksDB resumes by
+ * itself after a full disk, but must be reopened after a quota error. That loses the memtables, so
+ * the node replays its journal, as at any start. Any thread may pause or stop it.
  */
 public final class NodeSupervisor implements AutoCloseable {
 
@@ -68,6 +68,16 @@ public final class NodeSupervisor implements AutoCloseable {
         node = Optional.of(started);
         Runnable restart = () -> restartForPromotion(started);
         var _ = started.restartRequest().thenRun(() -> inBackground("promoting", restart));
+        Runnable repair = () -> restartForRepair(started);
+        var _ = started.repairRequest().thenRun(() -> inBackground("repairing", repair));
+    }
+
+    private synchronized void restartForRepair(Node damaged) {
+        if (closed.getCount() == 0 || !node.equals(Optional.of(damaged))) return;
+        LOG.warn("this node restarts to go on with the repair of its damaged data");
+        if (damaged.isHalted()) damaged.halt(SNAPSHOT_WORK_MAX);
+        else damaged.close(SNAPSHOT_WORK_MAX);
+        startNext();
     }
 
     private void inBackground(String name, Runnable work) {

@@ -196,6 +196,29 @@ class CorruptionReplicaTest {
         cluster.runUntil("the last value", () -> wrong.get("second").equals(leader.get("second")));
     }
 
+    /** The one other member needs the damaged one's vote, and then has the state for it. */
+    @Test
+    void aLeaderWithADamagedStoreVotesAndIsRepairedWithoutAVerdict() {
+        ReplicaCluster cluster = cluster(3, COMPARING);
+        ReplicaMember damaged = cluster.leader();
+        follower(cluster).crash();
+        damaged.liveStore().markDamaged("a block has a wrong checksum");
+        cluster.runUntil("another state", damaged::hasBeenReplaced);
+        cluster.putUntilDone("after", "the repair");
+        cluster.runUntil("the new value", () -> damaged.get("after").isPresent());
+    }
+
+    @Test
+    void aMemberWhoseSnapshotIsRefusedFindsItsOwnDamage() {
+        ReplicaCluster cluster = cluster(3, COMPARING);
+        ReplicaMember sender = cluster.leader();
+        sender.liveStore().damageUnreadFile();
+        var refusal = new SnapshotMessage.Ended(Bytes.EMPTY, SnapshotMessage.Outcome.FAILED);
+        sender.post(new ReplicaInput.FromPeer(follower(cluster).id(), refusal));
+        cluster.runUntil("another state", sender::hasBeenReplaced);
+        settleAlike(cluster);
+    }
+
     @Test
     void aScrubFindsCorruptionAndTheStateIsReplaced() {
         ReplicaCluster cluster = cluster(3, SCRUBBING);

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
@@ -30,9 +31,9 @@ final class BlobCheck {
 
     private BlobCheck() {}
 
-    /** Logs the damaged blob files from another thread, unless {@code damage} names a table. */
+    /** Logs the damaged blob files from another thread, if {@code damage} is of a blob. */
     static void logDamagedFiles(Path store, String damage) {
-        if (!damage.contains(".sst"))
+        if (damage.toLowerCase(Locale.ROOT).contains(" blob"))
             Thread.ofPlatform().name("blob-check").daemon().start(() -> logDamagedFiles(store));
     }
 
@@ -46,7 +47,7 @@ final class BlobCheck {
         }
     }
 
-    static boolean isIntact(Path path) throws IOException {
+    private static boolean isIntact(Path path) throws IOException {
         try (FileChannel file = FileChannel.open(path)) {
             long end = file.size() - FILE_FOOTER_BYTES;
             if (read(file, 0, Integer.BYTES).getInt(0) != MAGIC) return false;

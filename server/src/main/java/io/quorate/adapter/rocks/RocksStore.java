@@ -59,7 +59,7 @@ public final class RocksStore implements Store {
     private static final long LOCK_POLL_NANOS = 10_000_000;
 
     private static final Pattern MISSING_FILE =
-            Pattern.compile("(\\.sst|\\.blob|MANIFEST-\\d+): No such file or directory");
+            Pattern.compile("read(ing)?: .*: No such file or directory");
 
     private final RocksDB db;
     private final RocksTuning tuning;
@@ -174,6 +174,8 @@ public final class RocksStore implements Store {
                     db.get(handle(family), options, key.array(), key.arrayOffset(), key.size());
             return value == null ? Optional.empty() : Optional.of(Bytes.wrap(value));
         } catch (RocksDBException failure) {
+            // Without checksums, damage can cause any error. The caller repeats the read with them.
+            if (!options.verifyChecksums()) return Optional.empty();
             throw failed("a read", failure);
         } finally {
             guard.release();
@@ -250,7 +252,10 @@ public final class RocksStore implements Store {
         return true;
     }
 
-    /** Whether a file has a wrong checksum or is gone. RocksDB has no code for the latter. */
+    /**
+     * Whether a file that is read has a wrong checksum or is gone. RocksDB has no code for the
+     * latter.
+     */
     static boolean isDamage(RocksDBException failure) {
         Status status = failure.getStatus();
         return (status != null && status.getCode() == Status.Code.Corruption)

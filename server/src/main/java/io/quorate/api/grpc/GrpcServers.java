@@ -387,8 +387,13 @@ public final class GrpcServers {
 
     /** Listens for peers and clients. Throws if an address cannot be bound. */
     public void start() throws IOException {
-        peers.start();
+        startForPeers();
         clients.start();
+    }
+
+    /** Listens for peers alone. Throws if the address cannot be bound. */
+    public void startForPeers() throws IOException {
+        peers.start();
     }
 
     /** Starts serving a consensus group. Call on the event loop. */

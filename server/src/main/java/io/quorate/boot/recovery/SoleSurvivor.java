@@ -15,8 +15,8 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.ForcedMembership;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.TargetMembership;
@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -40,6 +39,9 @@ import java.util.TreeMap;
  * As after the promotion of a standby site, a new epoch begins, and old members that come back are
  * fenced. No majority approves this step, so the operator must be sure that the other members'
  * disks are lost for good.
+ *
+ * <p>If the journal has a hole, each group goes on from its store and its log before the hole. A
+ * new epoch then begins even if the node was the only member.
  */
 public final class SoleSurvivor {
 
@@ -88,6 +90,7 @@ public final class SoleSurvivor {
         var first = new GroupLog(GroupId.FIRST, engine, storage.first().recovered());
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
+        List<String> damaged = new ArrayList<>();
         var opener =
                 new GroupStorage.Opener(
                         config, storage.budgets(), StoreListener.NONE, storage.log());
@@ -96,8 +99,12 @@ public final class SoleSurvivor {
             if (!(location.route() instanceof Route.InGroup route)) continue;
             var opened = opener.group(replica, route, storage.roster().firstEpoch(route));
             opened.directories().close();
-            var log = new GroupLog(location.group(), route.engine(), opened.recovered());
-            if (!members(log.found).voters().contains(self))
+            if (opened.directories().wasUnopened()) {
+                damaged.add(location.keyspace().name());
+                continue;
+            }
+            var log = new GroupLog(replica.log(), route.engine(), opened.recovered());
+            if (!members(log.found).voters().contains(replica.id()))
                 notJoined.add(location.keyspace().name());
             logs.add(log);
         }
@@ -116,6 +123,12 @@ public final class SoleSurvivor {
         if (!fences) PromotionFile.delete(dataDir);
         else PromotionFile.write(dataDir, PromotionState.ofSurvivor(config.node().site(), alone));
         if (appends.isEmpty()) return self + " is already the only member";
+        String stopped =
+                damaged.isEmpty()
+                        ? ""
+                        : ". The stores of " + damaged + " are damaged, and stay stopped";
+        if (first.found.hole().isPresent())
+            return describeLoss(self, storage, logs, alone) + stopped;
         LogId last = last(first.found);
         String groups = appends.size() > 1 ? " of " + appends.size() + " groups" : "";
         String lacking =
@@ -125,23 +138,56 @@ public final class SoleSurvivor {
         return ("%s is now the only member%s, and has kept its log up to entry %s of term %s%s."
                         + " Start it as usual, then add new members under new names. It begins"
                         + " epoch %s, whose revisions lie above those of the lost writes")
-                .formatted(self, groups, last.index(), last.term(), lacking, alone.epoch());
+                .formatted(
+                        self, groups, last.index(), last.term(), lacking + stopped, alone.epoch());
+    }
+
+    private static String describeLoss(
+            NodeId self, NodeStorage storage, List<GroupLog> logs, Members alone) {
+        List<String> kept =
+                logs.stream()
+                        .map(
+                                log ->
+                                        "group %s up to entry %s"
+                                                .formatted(
+                                                        log.group.value(), last(log.found).index()))
+                        .toList();
+        return ("%s goes on as the only member, although its journal is damaged (%s). It has"
+                        + " kept %s. Later writes are lost, also in quorum keyspaces, and"
+                        + " transactions across groups may be torn. After an orderly stop, the"
+                        + " stores had all writes. Start it as usual. It begins epoch %s, whose"
+                        + " revisions lie above those of the lost writes")
+                .formatted(
+                        self,
+                        String.join("; ", storage.journal().holes()),
+                        String.join(", ", kept),
+                        alone.epoch());
     }
 
     /**
      * The journal records that make this node the only member of each group. Groups in which it
      * already is the only member are skipped.
      */
-    static List<GroupAppend> records(List<GroupLog> logs, Members soleMember)
-            throws StartupException {
+    static List<GroupAppend> records(List<GroupLog> logs, Members soleMember) {
         List<GroupAppend> appends = new ArrayList<>();
         NodeId self = soleMember.ids().first();
         for (GroupLog log : logs) {
-            refuseHole(log.found);
             Members now = members(log.found);
-            if (now.ids().equals(soleMember.ids()) && now.epoch() >= soleMember.epoch()) continue;
+            // A placed group knows this node's replica by an id of its own.
+            NodeId own = now.idOn(self);
+            Members alone =
+                    own.equals(self)
+                            ? soleMember
+                            : now.towards(onlyVoter(own, now))
+                                    .settled()
+                                    .inEpoch(soleMember.epoch());
+            boolean hasHole = log.found.hole().isPresent();
+            if (!hasHole && now.ids().equals(alone.ids()) && now.epoch() >= alone.epoch()) continue;
             long next = last(log.found).index() + 1;
-            var records = ForcedMembership.records(self, log.engine, log.found, soleMember, next);
+            var records =
+                    new ArrayList<>(
+                            ForcedMembership.records(own, log.engine, log.found, alone, next));
+            if (hasHole) records.add(new JournalRecord.Repaired());
             appends.add(new GroupAppend(log.group, records));
         }
         return appends;
@@ -160,19 +206,23 @@ public final class SoleSurvivor {
             NodeId self, GroupLog first, long stateEpoch, PromotionState promotion)
             throws StartupException {
         Members members = members(first.found);
-        Optional<Member> here = members.find(self);
-        if (here.isEmpty()) {
+        if (members.find(self).isEmpty()) {
             throw new StartupException(self + " is not one of the members " + members.ids());
         }
 
-        var soleMember =
-                new TargetMembership(
-                        new TreeMap<>(Map.of(self, here.get().address())), new TreeMap<>());
         long promoted = isFenced(self, promotion) ? 0 : promotion.epoch();
         long next = 1 + Math.max(Math.max(stateEpoch, members.epoch()), promoted);
+        TargetMembership soleMember = onlyVoter(self, members);
+        if (first.found.hole().isPresent() && promoted <= members.epoch())
+            return members.towards(soleMember).settled().inEpoch(next);
         if (promoted > members.epoch()) return members.promoted(List.of(self), next);
         Members alone = members.towards(soleMember).settled();
         return members.ids().size() == 1 ? alone : alone.inEpoch(next);
+    }
+
+    private static TargetMembership onlyVoter(NodeId id, Members members) {
+        var voter = new TreeMap<>(Map.of(id, members.find(id).orElseThrow().address()));
+        return new TargetMembership(voter, new TreeMap<>());
     }
 
     /**
@@ -226,6 +276,13 @@ public final class SoleSurvivor {
     }
 
     private static void checkRecoverable(NodeStorage storage) throws StartupException {
+        if (storage.first().directories().wasUnopened()) {
+            throw new StartupException(
+                    "group 1: "
+                            + storage.first().state().damage().orElseThrow()
+                            + ". Run --sole-survivor on another member, or restore a backup"
+                            + " (--restore-from)");
+        }
         RecoveredState found = storage.first().recovered();
         if (storage.binding().status() instanceof DataDirStatus.Refused(NodeId by)) {
             throw new StartupException(
@@ -235,24 +292,20 @@ public final class SoleSurvivor {
                             + " its disk");
         }
         Directory directory = storage.roster().directory();
-        if (directory.hasPlacedGroups()
-                || (directory.usesPlacement() && !directory.rings().isEmpty())) {
+        boolean isAloneWithHole = found.hole().isPresent() && members(found).ids().size() == 1;
+        if (!isAloneWithHole
+                && (directory.hasPlacedGroups()
+                        || (directory.usesPlacement() && !directory.rings().isEmpty()))) {
             throw new StartupException(
                     "the cluster uses placement, and the replicas on other nodes would be"
                             + " lost: start all members that are left, and run 'kvctl placement"
                             + " recover'");
         }
-        refuseHole(found);
-        if (found.base().index() == 0 && found.tail().isEmpty()) {
-            throw noDataIn(storage.directory().path());
-        }
-    }
-
-    private static void refuseHole(RecoveredState found) throws StartupException {
-        if (found.hole().isEmpty()) return;
+        if (found.base().index() > 0 || !found.tail().isEmpty()) return;
+        if (found.hole().isEmpty()) throw noDataIn(storage.directory().path());
         throw new StartupException(
-                "the journal has lost records, and no other member could repair it afterwards:"
-                        + " restore a snapshot instead");
+                "the store has no entry, and the journal none before its damage: restore a backup"
+                        + " (--restore-from)");
     }
 
     private static void close(NodeStorage storage) throws StartupException {

@@ -1,5 +1,7 @@
 package io.quorate.boot.storage;
 
+import io.quorate.replica.journal.JournalCorruptException;
+
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -19,6 +21,12 @@ public final class DataDirectoryException extends IOException {
     /** The exception for a corrupt file. {@code consequence} says what kvd cannot do without it. */
     static DataDirectoryException corruptFile(Path directory, String file, String consequence) {
         return new DataDirectoryException(
-                directory, "its file '" + file + "' is damaged, " + consequence);
+                directory,
+                "its file '"
+                        + file
+                        + "' is damaged, "
+                        + consequence
+                        + ". "
+                        + JournalCorruptException.REPLACE_OR_RESTORE);
     }
 }

@@ -6,7 +6,6 @@ import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.core.CloseGuard;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.Roster;
@@ -17,6 +16,7 @@ import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalCorruptException;
@@ -25,6 +25,7 @@ import io.quorate.replica.storage.StateKind;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The opened data of one group or ring.
@@ -48,12 +49,18 @@ public record GroupStorage<S>(
         RecoveredState after(GroupId group, LogId applied, Members members)
                 throws IOException, JournalCorruptException;
 
+        /** The last entry that the group's log has dropped, because its store had it. */
+        default long released(GroupId group) {
+            return 0;
+        }
+
+        /** Throws {@link StoreDamagedException} if the node cannot wait for a store's repair. */
+        default void requireRepairable(GroupId group, String damage) {}
+
         /** Reads logs directly from a journal, whose thread must not have started yet. */
-        static LogSource in(Journal journal, NodeId self) {
-            return (group, applied, members) -> {
-                if (members.isOnlyVoter(members.idOn(self))) journal.requireNoHole();
-                return journal.recovered(group, applied).withMembers(members);
-            };
+        static LogSource in(Journal journal) {
+            return (group, applied, members) ->
+                    journal.recovered(group, applied).withMembers(members);
         }
     }
 
@@ -80,7 +87,8 @@ public record GroupStorage<S>(
             Path path = pathOf(replica.log());
             Loader<KeyValueMachine> loader =
                     live -> {
-                        if (!InitialState.writeIfAbsent(live, replica.location(), epoch))
+                        if (!InitialState.writeIfAbsent(live, replica.location(), epoch)
+                                && live.damage().isEmpty())
                             throw new IOException("the store in " + path + " takes no writes");
                         return load(live, route.firstMembers(replica.id(), config.firstMembers()));
                     };
@@ -103,7 +111,10 @@ public record GroupStorage<S>(
             return new Loaded<>(state, state.applied(), state.members().orElse(firstMembers));
         }
 
-        /** Opens the live store, loads its state, and reads the log that follows it. */
+        /**
+         * Opens the live store, loads its state, and reads the log that follows it. A store that is
+         * too damaged for that stays {@linkplain StateDirectories#wasUnopened unopened}.
+         */
         private <S> GroupStorage<S> open(GroupId group, Path path, StateKind kind, Loader<S> loader)
                 throws IOException, JournalCorruptException {
             var stores = new RocksStores(path, budgets.stores(), listener);
@@ -111,9 +122,55 @@ public record GroupStorage<S>(
             // This directory's creator may have crashed before it fsynced the parent, so do that
             // now.
             if (!group.isFirst()) FileDisk.fsync(path.toAbsolutePath().getParent());
-            StateDirectories directories = StateDirectories.open(disk, stores, kind);
+            try {
+                return load(group, path, StateDirectories.open(disk, stores, kind), stores, loader);
+            } catch (IOException | StoreDamagedException failure) {
+                Optional<String> damage = StoreDamagedException.damageOf(failure);
+                if (damage.isEmpty()) throw failure;
+                log.requireRepairable(group, damage.get());
+                long released = log.released(group);
+                var directories =
+                        StateDirectories.ofDamaged(disk, stores, kind, damage.get(), released);
+                return unopened(group, directories, stores, kind, loader);
+            }
+        }
+
+        /** A consensus group gets no log. A ring gets all of it, to replay it after its repair. */
+        private <S> GroupStorage<S> unopened(
+                GroupId group,
+                StateDirectories directories,
+                RocksStores stores,
+                StateKind kind,
+                Loader<S> loader)
+                throws IOException, JournalCorruptException {
+            RecoveredState recovered =
+                    kind == StateKind.RING
+                            ? log.after(
+                                    group,
+                                    RingStore.entry(directories.releasedAtStart()),
+                                    Members.NONE)
+                            : RecoveredState.NOTHING;
+            return new GroupStorage<>(
+                    directories, stores, loader.load(directories.live()).state(), recovered);
+        }
+
+        private <S> GroupStorage<S> load(
+                GroupId group,
+                Path path,
+                StateDirectories directories,
+                RocksStores stores,
+                Loader<S> loader)
+                throws IOException, JournalCorruptException {
             try (var guard = new CloseGuard(directories::close)) {
                 Loaded<S> loaded = loader.load(directories.live());
+                if (loaded.applied().index() < log.released(group)) {
+                    // RocksDB takes some damage to its manifest for a torn write, and opens an
+                    // older state.
+                    String damage =
+                            "the store in %s is damaged: it ends with entry %d, not %d"
+                                    .formatted(path, loaded.applied().index(), log.released(group));
+                    throw new StoreDamagedException(damage);
+                }
                 RecoveredState recovered = log.after(group, loaded.applied(), loaded.members());
                 return guard.keep(
                         new GroupStorage<>(directories, stores, loaded.state(), recovered));

@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.snapshot.ContentHash;
 
 import java.io.IOException;
@@ -166,7 +167,12 @@ public record IdentityFile(
         String why =
                 "has format %s of a later version; this version reads up to format %s"
                         .formatted(format.group(1), FORMAT);
-        return Optional.of(new DataDirectoryException(directory, why));
+        String orDamaged =
+                ". If no later version has used it, its file '"
+                        + FILE
+                        + "' is damaged. "
+                        + JournalCorruptException.REPLACE_OR_RESTORE;
+        return Optional.of(new DataDirectoryException(directory, why + orDamaged));
     }
 
     private static DataDirectoryException corrupt(Path directory) {

@@ -55,10 +55,16 @@ public record NodeStorage(
      */
     static final int BATCH_BYTES_MAX = 8 << 20;
 
-    /** Opens the storage with the whole process's memory as its budget. */
+    /** Why the storage is opened. A recovery accepts damage that keeps a node from serving. */
+    enum Purpose {
+        SERVING,
+        RECOVERY
+    }
+
+    /** Opens the storage for {@code --sole-survivor}, with the whole process's memory. */
     public static NodeStorage open(KvdConfig config, StoreListener listener)
             throws StartupException {
-        return open(config, MemoryBudget.ofProcess(), listener);
+        return open(config, MemoryBudget.ofProcess(), listener, Purpose.RECOVERY);
     }
 
     /**
@@ -67,12 +73,18 @@ public record NodeStorage(
      */
     public static NodeStorage open(KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws StartupException {
+        return open(config, memory, listener, Purpose.SERVING);
+    }
+
+    private static NodeStorage open(
+            KvdConfig config, MemoryBudget memory, StoreListener listener, Purpose purpose)
+            throws StartupException {
         try {
             Path path = config.node().dataDir();
             EngineKind engine = config.consensus().engine();
             var directory = DataDirectory.open(path, config.id(), config.cluster().id(), engine);
             try (var guard = new CloseGuard(directory::close)) {
-                return guard.keep(open(directory, config, memory, listener));
+                return guard.keep(open(directory, config, memory, listener, purpose));
             }
         } catch (JournalCorruptException | JournalVersionException | IOException refused) {
             throw new StartupException(refused.getMessage(), refused);
@@ -80,7 +92,11 @@ public record NodeStorage(
     }
 
     private static NodeStorage open(
-            DataDirectory directory, KvdConfig config, MemoryBudget memory, StoreListener listener)
+            DataDirectory directory,
+            KvdConfig config,
+            MemoryBudget memory,
+            StoreListener listener,
+            Purpose purpose)
             throws IOException, JournalCorruptException, JournalVersionException {
         // Fsync first: an earlier process may have crashed after replacing the roster file (the
         // list of groups), before the rename was durable.
@@ -90,11 +106,22 @@ public record NodeStorage(
         PromotionState promotion = PromotionFile.read(directory.path());
         FileDisk disk = FileDisk.open(directory.journal());
         var expected = expectedJournal(known, directory.knownPeers(), roster);
-        Journal journal = Journal.open(disk, journalLimits(config), expected);
+        Journal journal =
+                purpose == Purpose.RECOVERY && directory.knownPeers().isEmpty()
+                        ? Journal.openWithDamagedEnd(disk, journalLimits(config), expected)
+                        : Journal.open(disk, journalLimits(config), expected);
+        journal.warnings().forEach(LOG::warn);
         try (var ofJournal = new CloseGuard(journal::close)) {
             journal.registerGroups(roster.of(config.id()));
             ResourceBudgets budgets = ResourceBudgets.of(config, memory);
-            GroupStorage.LogSource log = logSource(promotion, config, roster, journal);
+            var log =
+                    new StartupLogs(
+                            journal,
+                            logSource(promotion, config, roster, journal),
+                            config.id(),
+                            purpose,
+                            !directory.knownPeers().isEmpty(),
+                            promotion.pending(config.id()).isPresent());
             var opener = new GroupStorage.Opener(config, budgets, listener, log);
             GroupStorage<KeyValueMachine> first = opener.first(directory.store());
             try (var ofStore = new CloseGuard(first.directories()::close)) {
@@ -115,7 +142,7 @@ public record NodeStorage(
      */
     private static GroupStorage.LogSource logSource(
             PromotionState promotion, KvdConfig config, RosterFile roster, Journal journal) {
-        var plain = GroupStorage.LogSource.in(journal, config.id());
+        var plain = GroupStorage.LogSource.in(journal);
         Optional<PromotionPlan> plan = promotion.pending(config.id());
         if (plan.isEmpty()) return plain;
         return (log, applied, members) -> {

@@ -122,6 +122,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingInput.DiskStall(boolean isStalled) -> ctx.isDiskStalled = isStalled;
             case RingInput.Drain() -> ctx.shutdown.begin();
             case RingInput.JournalHole() -> bootstrap.onDataLoss("its journal has lost entries");
+            case RingInput.StoreSalvaged() -> scrubber.onCorruption("its store was damaged");
             case RingInput.TurnEnds() -> {
                 ctx.timers.runDue(this::run);
                 ctx.buffer.submitBatch();

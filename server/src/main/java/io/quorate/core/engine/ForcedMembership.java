@@ -22,6 +22,7 @@ public final class ForcedMembership {
         long highest = Math.max(found.hardState().round(), found.base().term());
         for (LogId id : found.skipped().lastOfTerms()) highest = Math.max(highest, id.term());
         for (Entry entry : found.tail()) highest = Math.max(highest, entry.term());
+        if (found.hole().isPresent()) highest = Math.max(highest, found.hole().get().round());
         long term = highest + 1;
         List<JournalRecord> records = new ArrayList<>();
         records.add(new JournalRecord.Promised(new HardState(term, Optional.of(self))));

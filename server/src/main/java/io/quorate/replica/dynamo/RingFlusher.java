@@ -36,6 +36,10 @@ final class RingFlusher implements Timed {
         this.durableIndex = durable.index();
     }
 
+    long durableIndex() {
+        return durableIndex;
+    }
+
     void onApplied(long index, int bytes) {
         appliedIndex = index;
         bytesSinceRequest += bytes;

@@ -11,6 +11,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.replica.api.JournalPort;
@@ -59,6 +60,9 @@ final class RingLog {
      */
     private boolean hasHole;
 
+    /** Whether the next new entry records a salvage's loss, and so replaces the salvage's mark. */
+    private boolean isSalvaged;
+
     private boolean isFetching;
     private boolean isStalled;
 
@@ -91,6 +95,12 @@ final class RingLog {
 
     boolean hasRecovered() {
         return appliedIndex >= recoveredIndex;
+    }
+
+    /** Whether the store is a {@link RingSalvage}. If so, the next entry must record the loss. */
+    boolean takeSalvageMark() {
+        isSalvaged = RingSalvage.isSalvaged(store);
+        return isSalvaged;
     }
 
     void append(RingEffect.Persist persist) {
@@ -164,9 +174,11 @@ final class RingLog {
 
     private boolean tryWrite(long index, Bytes redo) {
         RedoRecord.replay(index, redo, batch);
+        if (isSalvaged) batch.delete(ColumnFamily.META, RingStoreLayout.SALVAGED);
         boolean isWritten = store.write(batch);
         batch.clear();
         if (!isWritten) return false;
+        isSalvaged = false;
         rows.written(redo);
         pieces.clear();
         flusher.onApplied(index, Entry.OVERHEAD_BYTES + redo.size());

@@ -22,6 +22,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.ReplicaInput;
@@ -37,7 +38,8 @@ import java.util.Queue;
 /**
  * This node's replica of one ring (quorum keyspace). It drives the ring's state machine and
  * executes its effects. The state machine is created once the journal has been replayed into the
- * store. Confined to one event loop.
+ * store. If the store is damaged, the replica stops, and its node repairs it by a {@link
+ * RingSalvage}. Confined to one event loop.
  */
 public final class RingReplica implements GroupReplica {
 
@@ -47,6 +49,7 @@ public final class RingReplica implements GroupReplica {
     private final RingLimits limits;
     private final RingMemory memory;
     private final long seed;
+    private final Store store;
     private final RingStore rows;
     private final RingFlusher flusher;
     private final RingLog log;
@@ -84,6 +87,7 @@ public final class RingReplica implements GroupReplica {
         this.limits = limits;
         this.memory = memory;
         this.seed = seed;
+        this.store = store;
         this.rows = new RingStore(store, limits, Optional.of(sharedCache.newSharedCache()));
         this.inbox = new RingInbox(rows, memory.inbox());
         this.outbox = new RingOutbox(group, ports.outbox());
@@ -100,9 +104,24 @@ public final class RingReplica implements GroupReplica {
 
     /** The status, as a copy that any thread may read. It is JOINING during journal replay. */
     public RingStatus status() {
-        if (machine.isPresent()) return machine.get().status();
-        return RingStatus.of(
-                metadata(), ReplicaCondition.JOINING, List.of(), Collections.emptyMap());
+        boolean isDamaged = store.damage().isPresent();
+        if (machine.isPresent() && !isDamaged) return machine.get().status();
+        ReplicaCondition condition =
+                isDamaged ? ReplicaCondition.DAMAGED : ReplicaCondition.JOINING;
+        return RingStatus.of(readableMetadata(), condition, List.of(), Collections.emptyMap());
+    }
+
+    private RingMetadata readableMetadata() {
+        try {
+            return metadata();
+        } catch (StoreDamagedException damaged) {
+            return RingMetadata.initial(ring(), self);
+        }
+    }
+
+    /** The entry after which the journal has all entries. It is fixed once the store is damaged. */
+    public long durableIndex() {
+        return flusher.durableIndex();
     }
 
     private RingMetadata metadata() {
@@ -112,6 +131,26 @@ public final class RingReplica implements GroupReplica {
     @Override
     public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
+        try {
+            if (store.damage().isEmpty()) run(now, inputs);
+        } catch (StoreDamagedException damaged) {
+            store.markDamaged(damaged.getMessage());
+        }
+        if (store.damage().isPresent()) refuseAll(inputs);
+    }
+
+    /** Stops a replica whose store is damaged, and answers whoever waits for it. */
+    private void refuseAll(Queue<ReplicaInput> inputs) {
+        if (!isStopping) stop("this member's store is damaged");
+        for (ReplicaInput input = inputs.poll(); input != null; input = inputs.poll()) {
+            if (input instanceof ReplicaInput.RingCall call)
+                call.refuse(new Failure.StateCorrupt());
+            else if (!(input instanceof ReplicaInput.Flushed)) handle(input);
+        }
+        outbox.flush();
+    }
+
+    private void run(long now, Queue<ReplicaInput> inputs) {
         if (machine.isEmpty()) recover();
         // Read the clock first, then check for a process pause. In the other order, a pause between
         // the two steps would go unnoticed, and writes that arrived before the pause would get
@@ -131,6 +170,7 @@ public final class RingReplica implements GroupReplica {
     private void recover() {
         log.apply(() -> {});
         if (!log.hasRecovered()) return;
+        if (log.takeSalvageMark()) earlyInputs.add(new RingInput.StoreSalvaged());
         machine = Optional.of(new RingMachine(self, metadata(), rows, limits, memory, seed));
         earlyInputs.forEach(this::step);
         earlyInputs.clear();
@@ -157,7 +197,8 @@ public final class RingReplica implements GroupReplica {
             case ReplicaInput.DiskStall(boolean isStalled) ->
                     deliver(new RingInput.DiskStall(isStalled));
             case ReplicaInput.Drain _ -> deliver(new RingInput.Drain());
-            case ReplicaInput.Stop _ -> stop();
+            case ReplicaInput.Stop _ ->
+                    stop("this member is stopping, or the keyspace was deleted");
             case ReplicaInput.Tick _ -> {} // Every turn checks the timers.
 
             case ReplicaInput.RingUpdate(ClusterUpdate update) -> {
@@ -193,7 +234,7 @@ public final class RingReplica implements GroupReplica {
 
     /** Delivers an input to the state machine, or keeps it until the machine exists. */
     private void deliver(RingInput input) {
-        if (machine.isEmpty()) earlyInputs.add(input);
+        if (machine.isEmpty() && !isStopping) earlyInputs.add(input);
         else step(input);
     }
 
@@ -211,10 +252,10 @@ public final class RingReplica implements GroupReplica {
         }
     }
 
-    private void stop() {
+    private void stop(String why) {
         isStopping = true;
         memory.release();
-        String why = "this member is stopping, or the keyspace was deleted";
+
         for (ReplicaInput.RingCall open : calls.values()) {
             RingReply reply =
                     open.call() instanceof RingRequest.Write

@@ -91,6 +91,11 @@ public final class RingStore implements RowStore {
         return store.write(batch);
     }
 
+    /** The id of a ring's entry; {@link LogId#NONE} for index 0. */
+    public static LogId entry(long index) {
+        return index == 0 ? LogId.NONE : new LogId(TERM, index);
+    }
+
     private static LogId entry(Optional<Bytes> stored) {
         if (stored.isEmpty()) return LogId.NONE;
         return new LogId(TERM, reader(RingStoreLayout.APPLIED, stored.get()).fixedLong());

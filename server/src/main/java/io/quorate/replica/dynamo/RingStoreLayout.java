@@ -29,6 +29,9 @@ public final class RingStoreLayout {
     static final Bytes METADATA = Bytes.utf8("ledger");
     static final Bytes RING = Bytes.utf8("ring");
 
+    /** An empty row that marks a store as a {@link RingSalvage}, until the loss is recorded. */
+    static final Bytes SALVAGED = Bytes.utf8("salvaged");
+
     /** The exclusive upper bound of the store keys of rows. */
     static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
 

@@ -33,6 +33,7 @@ public final class Journal implements AutoCloseable {
     private final JournalIndex groups;
     private final Segments segments;
     private final List<String> holes;
+    private final List<String> warnings;
     private final EntryReader reader = new EntryReader();
     private final BatchEncoder encoder;
     private final BatchEncoder ownEncoder;
@@ -52,6 +53,7 @@ public final class Journal implements AutoCloseable {
         this.groups = found.groups();
         this.segments = new Segments(found.segments(), limits.segmentBytes());
         this.holes = found.holes();
+        this.warnings = found.warnings();
         this.sequence = found.sequence();
         this.crc = found.crc();
         this.encoder = new BatchEncoder(limits.batchBytesMax());
@@ -77,7 +79,25 @@ public final class Journal implements AutoCloseable {
      */
     public static Journal open(Disk disk, JournalLimits limits, ExpectedJournal expected)
             throws IOException, JournalCorruptException, JournalVersionException {
-        JournalRecovery.Found found = JournalRecovery.run(disk, expected);
+        return open(
+                disk,
+                limits,
+                JournalRecovery.run(disk, expected, JournalRecovery.DamagedEnd.REFUSED));
+    }
+
+    /**
+     * Like {@link #open}, but several damaged batches at the very end count as a hole. Nothing then
+     * bounds the rounds that they have promised, so this is only for a node without peers.
+     */
+    public static Journal openWithDamagedEnd(
+            Disk disk, JournalLimits limits, ExpectedJournal expected)
+            throws IOException, JournalCorruptException, JournalVersionException {
+        return open(
+                disk, limits, JournalRecovery.run(disk, expected, JournalRecovery.DamagedEnd.HOLE));
+    }
+
+    private static Journal open(Disk disk, JournalLimits limits, JournalRecovery.Found found)
+            throws IOException {
         var journal = new Journal(disk, limits, found);
         if (found.segments().isEmpty()) journal.roll();
         else journal.current = found.segments().getLast();
@@ -92,6 +112,11 @@ public final class Journal implements AutoCloseable {
     /** Describes the holes (lost batches) that recovery found, with their file positions. */
     public List<String> holes() {
         return holes;
+    }
+
+    /** Describes what recovery has mended by itself: a torn tail, or a segment's header. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     /**
@@ -111,9 +136,10 @@ public final class Journal implements AutoCloseable {
         return List.copyOf(groups.all().keySet());
     }
 
-    /** Fails if the journal has lost records. Call it when no other member could resend them. */
-    public void requireNoHole() throws JournalCorruptException {
-        if (!groups.isComplete()) throw JournalCorruptException.beyondRepair(holes);
+    /** Fails if a group has lost records. Call it when no other member could resend them. */
+    public void requireNoHole(GroupId group) throws JournalCorruptException {
+        if (groups.holeAfterSequence().isPresent() || groups.peek(group).hole.isPresent())
+            throw JournalCorruptException.beyondRepair(holes);
     }
 
     /**
@@ -387,6 +413,11 @@ public final class Journal implements AutoCloseable {
     /** The index of a group's first stored entry, or one past the last if there is none. */
     public long firstIndex(GroupId group) {
         return groups.peek(group).firstIndex();
+    }
+
+    /** The last index that a group has released. Its state machine has durably applied that. */
+    public long releasedIndex(GroupId group) {
+        return groups.peek(group).released();
     }
 
     /** The index of a group's last stored entry, or if none is stored, its last compacted index. */

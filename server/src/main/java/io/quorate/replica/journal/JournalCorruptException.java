@@ -15,14 +15,28 @@ public final class JournalCorruptException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    private JournalCorruptException(String message) {
-        super(message);
+    /** The ways out for a node whose data directory is beyond repair. */
+    public static final String REPLACE_OR_RESTORE =
+            "In a cluster, replace this member ('kvctl member replace'), and start the new one"
+                    + " with an empty data directory. If it is the only member, restore a backup"
+                    + " (--restore-from)";
+
+    private final String damage;
+
+    private JournalCorruptException(String damage, String advice) {
+        super(damage + ". " + advice);
+        this.damage = damage;
+    }
+
+    /** What is wrong and where, without advice. */
+    public String damage() {
+        return damage;
     }
 
     /** Says what is wrong at a byte offset in a file, and what an operator can do. */
     static JournalCorruptException at(String file, long offset, String what) {
         return new JournalCorruptException(
-                "journal file " + file + ", offset " + offset + ": " + what + ". " + WHAT_TO_DO);
+                "journal file " + file + ", offset " + offset + ": " + what, WHAT_TO_DO);
     }
 
     /** The error for an empty journal whose group's state machine has already applied entries. */
@@ -68,17 +82,28 @@ public final class JournalCorruptException extends Exception {
 
     /** The journal lost records, and no other member can send them again. */
     static JournalCorruptException beyondRepair(List<String> holes) {
-        return because("no other voter can repair it: %s", String.join("; ", holes));
+        return new JournalCorruptException(
+                "journal: no other voter can repair it: " + String.join("; ", holes),
+                UNCHANGED + "Then " + GO_ON_ALONE + ", or restore a backup (--restore-from)");
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // This layer may import no library.
     private static JournalCorruptException because(String format, Object... facts) {
         return new JournalCorruptException(
-                "journal: " + String.format(Locale.ROOT, format, facts) + ". " + WHAT_TO_DO);
+                "journal: " + String.format(Locale.ROOT, format, facts), WHAT_TO_DO);
     }
 
+    private static final String UNCHANGED =
+            "kvd has changed no segment. Keep a copy of the data directory. ";
+
+    private static final String GO_ON_ALONE =
+            "run kvd once with --sole-survivor, which goes on from the stores in a new epoch and"
+                    + " loses the writes that only the journal had from the damage on";
+
     private static final String WHAT_TO_DO =
-            "kvd has changed no segment. Keep a copy of the data directory. If the file was moved,"
-                    + " put it back; otherwise remove this member from the cluster, and add it"
-                    + " again under a new id with an empty data directory";
+            UNCHANGED
+                    + "If the file was moved, put it back. "
+                    + REPLACE_OR_RESTORE
+                    + "; if only the last batches are damaged, you can instead "
+                    + GO_ON_ALONE;
 }

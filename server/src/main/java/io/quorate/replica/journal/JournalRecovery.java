@@ -29,6 +29,7 @@ final class JournalRecovery {
      * @param sequence the sequence number of the last batch
      * @param crc the checksum of the last batch
      * @param holes a description of each lost part of the journal, with its position
+     * @param warnings a description of what was mended without a loss that needs a repair
      */
     record Found(
             long identity,
@@ -36,7 +37,14 @@ final class JournalRecovery {
             JournalIndex groups,
             long sequence,
             int crc,
-            List<String> holes) {}
+            List<String> holes,
+            List<String> warnings) {}
+
+    /** What to make of several damaged batches at the very end of the journal. */
+    enum DamagedEnd {
+        REFUSED,
+        HOLE
+    }
 
     /** The limit on how many corrupt spots are reported. A disk with more is unusable anyway. */
     private static final int HOLES_LISTED_MAX = 16;
@@ -45,6 +53,8 @@ final class JournalRecovery {
 
     private final Disk disk;
     private final ExpectedJournal expected;
+    private final DamagedEnd damagedEnd;
+    private final List<String> warnings = new ArrayList<>();
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> tempFiles = new ArrayList<>();
     private final List<String> holes = new ArrayList<>();
@@ -59,7 +69,8 @@ final class JournalRecovery {
     /** The end offset of the torn tail: the bytes after the last intact batch to be zeroed. */
     private int tornTo;
 
-    private JournalRecovery(Disk disk, ExpectedJournal expected) {
+    private JournalRecovery(Disk disk, ExpectedJournal expected, DamagedEnd damagedEnd) {
+        this.damagedEnd = damagedEnd;
         this.disk = disk;
         this.expected = expected;
     }
@@ -71,9 +82,9 @@ final class JournalRecovery {
      *     changed
      * @throws JournalVersionException if a later release wrote the journal; nothing was changed
      */
-    static Found run(Disk disk, ExpectedJournal expected)
+    static Found run(Disk disk, ExpectedJournal expected, DamagedEnd damagedEnd)
             throws IOException, JournalCorruptException, JournalVersionException {
-        var recovery = new JournalRecovery(disk, expected);
+        var recovery = new JournalRecovery(disk, expected, damagedEnd);
         try {
             return recovery.find();
         } catch (IOException | JournalCorruptException | JournalVersionException e) {
@@ -90,7 +101,14 @@ final class JournalRecovery {
         readNeededSegments();
         cleanUp();
         if (segments.isEmpty()) identity = disk.newIdentity();
-        return new Found(identity, segments, groups, sequence, crc, List.copyOf(holes));
+        return new Found(
+                identity,
+                segments,
+                groups,
+                sequence,
+                crc,
+                List.copyOf(holes),
+                List.copyOf(warnings));
     }
 
     /**
@@ -121,7 +139,20 @@ final class JournalRecovery {
         holes.clear();
         sequence = 0;
         for (Segment segment : from) readBatches(segment, segment == from.getFirst());
-        if (!from.isEmpty()) requireOnlyTornTail(from.getLast());
+        if (!from.isEmpty()) checkEnd(from.getLast());
+    }
+
+    private void checkEnd(Segment last) throws IOException, JournalCorruptException {
+        try {
+            requireOnlyTornTail(last);
+        } catch (JournalCorruptException corrupt) {
+            if (damagedEnd == DamagedEnd.REFUSED) throw corrupt;
+            // The damage stays in the file, and the next batch skips a number. So every start finds
+            // the hole again.
+            tornTo = last.end;
+            groups.markHole(sequence++);
+            holes.add(corrupt.damage());
+        }
     }
 
     private SortedMap<Long, String> names() throws IOException, JournalCorruptException {
@@ -148,7 +179,7 @@ final class JournalRecovery {
             DiskFile file = disk.open(name);
             // Register the file with size 0 for now: the real size is in the header.
             segments.add(new Segment(name, file, new SegmentHeader(0, number, 0, false)));
-            SegmentHeader header = SegmentHeader.read(file, name, number);
+            SegmentHeader header = header(file, name, number);
             segments.set(segments.size() - 1, new Segment(name, file, header));
             if (segments.size() == 1) identity = header.identity();
             if (header.identity() != identity) {
@@ -159,6 +190,30 @@ final class JournalRecovery {
                 throw JournalCorruptException.at(missing, 0, "the segment is missing");
             }
         }
+    }
+
+    /**
+     * Reads a segment's header. A damaged one is inferred, if the node knows the identity of its
+     * journal, and the file has an intact batch with that identity.
+     */
+    private SegmentHeader header(DiskFile file, String name, long number)
+            throws IOException, JournalCorruptException, JournalVersionException {
+        if (expected instanceof ExpectedJournal.WithIdentity(long its)
+                && SegmentHeader.isDamaged(file)) {
+            for (boolean isReused : List.of(true, false)) {
+                var header = new SegmentHeader(its, number, (int) file.size(), isReused);
+                var segment = new Segment(name, file, header);
+                reader.open(segment);
+                if (nextBatch(segment, JournalFormat.SEGMENT_HEADER_BYTES) == segment.bytes)
+                    continue;
+                warnings.add(
+                        "journal file "
+                                + name
+                                + ", offset 0: the header is damaged, and was inferred");
+                return header;
+            }
+        }
+        return SegmentHeader.read(file, name, number);
     }
 
     /** Replays a segment's batches, and records a hole where batches are missing. */
@@ -322,6 +377,16 @@ final class JournalRecovery {
      * died before its fsync. Zeroes the torn bytes after that batch, so that they are never read.
      */
     private void truncateTornTail(Segment last) throws IOException {
+        if (tornTo > last.end)
+            warnings.add(
+                    "journal file "
+                            + last.name
+                            + ", offset "
+                            + last.end
+                            + ": cut "
+                            + (tornTo - last.end)
+                            + " bytes as a torn tail, which a crash leaves. After an orderly"
+                            + " stop it is damage, and may have held acknowledged writes");
         reader.open(last);
         int bytes = last.end - lastBatchAt;
         reader.moveWindow(lastBatchAt, bytes);

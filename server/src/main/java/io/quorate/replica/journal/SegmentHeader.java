@@ -74,6 +74,14 @@ record SegmentHeader(long identity, long number, int bytes, boolean isReused) {
         return header;
     }
 
+    /** Whether a file has a whole header that does not match its checksum. */
+    static boolean isDamaged(DiskFile file) throws IOException {
+        ByteBuffer buffer = buffer();
+        int read = file.read(0, buffer);
+        buffer.clear();
+        return read == buffer.capacity() && buffer.getInt(JournalFormat.SEGMENT_CRC) != crc(buffer);
+    }
+
     private static ByteBuffer buffer() {
         return ByteBuffer.allocate(JournalFormat.SEGMENT_HEADER_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN);

@@ -17,6 +17,8 @@ import io.quorate.replica.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 
 /**
  * A group's state directories on disk: the live state, the checkpoints that are being sent, and the
@@ -35,7 +37,8 @@ public final class StateDirectories implements AutoCloseable {
     private final Checkpoints checkpoints;
     private final long initialSnapshotIndex;
 
-    private long releasedAtStart;
+    private OptionalLong unopenedAfter = OptionalLong.empty();
+    private boolean keepsDamaged;
     private long liveNumber;
     private Store live;
     private Optional<IncomingSnapshot> incoming = Optional.empty();
@@ -98,7 +101,7 @@ public final class StateDirectories implements AutoCloseable {
         var directories =
                 new StateDirectories(disk, stores, kind, number, new UnopenedStore(damage));
         if (StateNames.liveNumber(disk.root()) == 0) directories.mark(number);
-        directories.releasedAtStart = released;
+        directories.unopenedAfter = OptionalLong.of(released);
         return directories;
     }
 
@@ -116,7 +119,9 @@ public final class StateDirectories implements AutoCloseable {
 
     private void deleteIfOld(Disk.Name name) throws IOException {
         boolean isOldState = StateNames.isOldState(name.name(), liveNumber);
-        if (isOldState || StateNames.isCheckpoint(name.name())) disk.deleteDirectory(name.name());
+        if (isOldState && !kind.isComplete(live)) keepsDamaged = true;
+        else if (isOldState || StateNames.isCheckpoint(name.name()))
+            disk.deleteDirectory(name.name());
         if (StateNames.isOldMark(name.name(), liveNumber)) disk.root().delete(name.name());
     }
 
@@ -139,7 +144,48 @@ public final class StateDirectories implements AutoCloseable {
      * must include. Otherwise 0. Thread-safe.
      */
     public long releasedAtStart() {
-        return releasedAtStart;
+        return unopenedAfter.orElse(0);
+    }
+
+    /** Whether the store was too damaged to open at the start. Thread-safe. */
+    public boolean wasUnopened() {
+        return unopenedAfter.isPresent();
+    }
+
+    /**
+     * Writes and checks a new state, which is live from the next start on. The damaged state stays
+     * until {@link #deleteDamaged}. Returns false if the disk has no space.
+     *
+     * @param copy fills the new store from the damaged one, and returns whether it could
+     */
+    public boolean rebuild(BiPredicate<Store, Store> copy) throws IOException {
+        drop();
+        Disk directory = disk.directory(incomingName());
+        boolean isWhole;
+        try (Store next = stores.open(incomingName())) {
+            isWhole = copy.test(live, next) && next.flush() && stores.whyCorrupt(next).isEmpty();
+        }
+        if (!isWhole) {
+            drop();
+            return false;
+        }
+        directory.syncDirectory();
+        disk.root().syncDirectory();
+        mark(liveNumber + 1);
+        return true;
+    }
+
+    /** Whether the start has kept the state that a {@link #rebuild} replaced. Thread-safe. */
+    public boolean keepsDamaged() {
+        return keepsDamaged;
+    }
+
+    /** Deletes the states that were rebuilt, once the live one has all its rows again. */
+    public void deleteDamaged() throws IOException {
+        for (Disk.Name name : disk.root().list()) {
+            if (StateNames.isOldState(name.name(), liveNumber)) disk.deleteDirectory(name.name());
+        }
+        disk.root().syncDirectory();
     }
 
     /** Checks all files of the live store, which records what is wrong as its damage. */

@@ -6,6 +6,7 @@ import io.quorate.core.state.UnfinishedDeletion;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.store.Store;
+import io.quorate.replica.dynamo.RingSalvage;
 import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.snapshot.Manifest;
 
@@ -63,6 +64,11 @@ public enum StateKind {
             return RingStore.durable(store);
         }
 
+        @Override
+        boolean isComplete(Store store) {
+            return RingSalvage.isRepaired(store);
+        }
+
         // Report an index of at least 1, because a snapshot manifest with index 0 is invalid, and
         // even an empty keyspace must be backed up.
         @Override
@@ -85,6 +91,11 @@ public enum StateKind {
 
     /** Removes what a half-applied log entry has left. False if the store refuses writes. */
     boolean removeUnfinished(Store store) {
+        return true;
+    }
+
+    /** Whether a state has all its rows, so that the one that it replaced can go. */
+    boolean isComplete(Store store) {
         return true;
     }
 

@@ -26,6 +26,8 @@ public final class MemoryStore implements Store {
     private AtomicInteger views = new AtomicInteger();
 
     private boolean stalled;
+    private boolean hasDamagedFile;
+    private Optional<String> damage = Optional.empty();
 
     /** Only asked for when the disk is full. */
     private long freeBytes;
@@ -108,7 +110,7 @@ public final class MemoryStore implements Store {
     @Override
     public boolean write(StoreBatch batch) {
         requireOpen();
-        if (stalled) return false;
+        if (stalled || damage.isPresent()) return false;
         if (shared || views.get() > 0) unshare();
         for (Change change : ((Batch) batch).changes) {
             NavigableMap<Bytes, Bytes> family = rows.get(change.family);
@@ -142,6 +144,26 @@ public final class MemoryStore implements Store {
         durable = rows;
         shared = true;
         return true;
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return damage;
+    }
+
+    @Override
+    public void markDamaged(String found) {
+        damage = Optional.of(found);
+    }
+
+    /** Damages a file that only {@link #verify} reads. */
+    public void damageUnreadFile() {
+        hasDamagedFile = true;
+    }
+
+    public Optional<String> verify() {
+        if (hasDamagedFile) markDamaged("a file has a wrong checksum");
+        return damage;
     }
 
     /** Says how much of its disk is free from now on. */

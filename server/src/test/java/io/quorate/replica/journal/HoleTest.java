@@ -236,7 +236,7 @@ class HoleTest {
         byte[] before = disk.rawBytes(disk.list().getFirst().name()).clone();
         try (Journal journal = Journal.open(disk, SMALL)) {
             JournalCorruptException refused =
-                    assertThrows(JournalCorruptException.class, journal::requireNoHole);
+                    assertThrows(JournalCorruptException.class, () -> journal.requireNoHole(G1));
             assertTrue(refused.getMessage().contains("after batch 4"), "" + refused);
         }
         assertEquals(1, disk.list().size());

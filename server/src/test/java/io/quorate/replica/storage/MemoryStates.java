@@ -253,7 +253,7 @@ public final class MemoryStates implements StateDisk, StoreFactory {
 
     @Override
     public Optional<String> whyCorrupt(Store store) {
-        return Optional.empty();
+        return store instanceof MemoryStore memory ? memory.verify() : Optional.empty();
     }
 
     /** A disk whose operations are counted with those of all others here. */

@@ -216,7 +216,7 @@ public final class SimulatedGroupHost {
                                         groups.of(group).world().invariants().kind(),
                                         journal,
                                         applied);
-                    if (members.isOnlyVoter(id)) journal.requireNoHole();
+                    if (members.isOnlyVoter(id)) journal.requireNoHole(group.logOf(id));
                     RecoveredState found =
                             journal.recovered(group.logOf(id), applied).withMembers(members);
                     if (found.hole().isPresent()) withHoles.add(group);

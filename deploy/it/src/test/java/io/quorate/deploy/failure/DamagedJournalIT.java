@@ -2,11 +2,13 @@ package io.quorate.deploy.failure;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
 
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,24 @@ class DamagedJournalIT {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }
+        }
+    }
+
+    /** A new member needs the oldest entries, which the leader reads back from its journal. */
+    @Test
+    @Timeout(600)
+    void aLeaderThatMeetsCorruptionWhileItRunsRestartsAndIsRepaired() {
+        try (var cluster = LocalCluster.startedWithStableLeader("journal-damaged-in-use", 3);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            for (int i = 0; i < 200; i++)
+                client.put(Bytes.utf8("key-" + i), Bytes.utf8("x".repeat(1_000)));
+            KvdNode leader = cluster.awaitLeader();
+            new BitFlipper().flipIn(leader.dataDir().resolve("journal"), "segment-.*", "key-0");
+            KvdNode joining = cluster.joining("n4");
+            cluster.changeMembers("member", "add", joining.member());
+            leader.await(
+                    REPAIRED_DEADLINE, "is mended", () -> leader.log().contains("mended: the log"));
+            leader.awaitReady();
         }
     }
 

@@ -215,7 +215,7 @@ class RefusedStartIT {
 
     /** Another start would not help, and systemd makes none after this exit code. */
     @Test
-    void aStoreWithDamagedBlocksEndsTheNodeLikeAnyDamageThatItReads() throws IOException {
+    void aSingleNodeWhoseFirstStoreCannotBeReadEndsAndNamesTheWayOut() throws IOException {
         Path dataDir = copyOfUsed("store-damaged");
         try (var files = Files.walk(dataDir.resolve("store"))) {
             for (Path file : files.filter(each -> each.toString().endsWith(".sst")).toList()) {
@@ -225,6 +225,7 @@ class RefusedStartIT {
         ProgramResult kvd = startOn(dataDir, "n1", used.member());
         assertEquals(HALTED, kvd.exitCode(), kvd::toString);
         assertTrue(kvd.err().contains("halted"), kvd::toString);
+        assertTrue(kvd.err().contains("--restore-from"), kvd::toString);
     }
 
     private void refuses(Path dataDir, String id, String cluster, String named) {

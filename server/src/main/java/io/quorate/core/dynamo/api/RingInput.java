@@ -37,6 +37,9 @@ public sealed interface RingInput {
     /** The write-ahead log has lost entries. The replica durably records that this happened. */
     record JournalHole() implements RingInput {}
 
+    /** The store holds only the readable rows of a damaged one. The replica records the loss. */
+    record StoreSalvaged() implements RingInput {}
+
     /** The last input of an event loop iteration: runs due timers, and sends edits to the WAL. */
     record TurnEnds() implements RingInput {}
 }
