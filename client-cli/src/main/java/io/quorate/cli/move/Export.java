@@ -1,5 +1,8 @@
 package io.quorate.cli.move;
 
+import io.quorate.client.core.Reason;
+import io.quorate.client.KvException;
+import java.util.OptionalLong;
 import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
@@ -44,9 +47,12 @@ final class Export {
     private long keysBefore;
     private long keysWithUnknownTtl;
 
-    /** Prepares an export of {@code keyspace}, which must be the keyspace of the client. */
-    Export(KvClient client, String keyspace, Bytes prefix) {
-        this.client = client;
+    /**
+ * Prepares an export of {@code keyspace}, which must be the keyspace of the client.
+ *
+ * @param partition present if the client reads only that partition
+ */
+Export(KvClient client, String keyspace, OptionalLong partition, Bytes prefix) { this.client = client;
         latest =
                 client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
                         .partitionOf(prefix);
@@ -60,7 +66,8 @@ final class Export {
                 state.partitions()
                         .map(Partitions::partitioning)
                         .filter(its -> !its.areTogether(Keys.prefix(prefix)));
-        head = new ExportHeader(cluster, keyspace, state.keyspace().id(), prefix, now.revision());
+        int count = client.keyspaces().partitioning(keyspace).map(Partitioning::count).orElse(0);
+head = new ExportHeader(cluster, Optional.of(KeyspaceHistory.of(state)), keyspace, state.keyspace().id(), count, partition, prefix, now.revision());
     }
 
     /** Whether all keys are of one revision. A ring has none, and each partition has its own. */
@@ -94,9 +101,23 @@ final class Export {
         finish(Bytes.EMPTY, lines);
     }
 
-    boolean canContinue(ExportHeader begun) {
-        return begun.equals(isRevisionGiven ? head : head.at(begun.revision()));
-    }
+    boolean canContinue(PartialExport done) {
+ExportHeader begun = done.head();
+if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision())) return false;
+// Only a revision shows that an export of an earlier release is of this history.
+if (!hasRevision()) return begun.history().isPresent() || head.history().orElseThrow().epoch() == 0;
+return done.keys() == 0 || hasLastKeyOf(done);
+}
+
+/** A cluster that was wiped and set up again has the same id, but other keys. */
+private boolean hasLastKeyOf(PartialExport done) {
+try {
+return KeyCursor.atRevision(latest, done.head().revision()).get(done.lastKey()).kv().map(KeyValue::value).equals(Optional.of(done.lastValue()));
+} catch (KvException why) {
+if (why.reason() == Reason.FUTURE_REVISION) return false;
+throw why;
+}
+}
 
     void writeAfter(PartialExport done, OutputStream out) throws IOException {
         head = done.head();

@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import java.util.OptionalLong;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.output.ExitCode;
@@ -71,8 +72,7 @@ public final class ExportCommand extends MoveCommand {
         var export =
                 new Export(
                         isGiven("--partition") ? ofPartition(client) : client,
-                        keyspace(),
-                        prefix());
+                        keyspace(), isGiven("--partition") ? OptionalLong.of(partition) : OptionalLong.empty(), prefix());
         try {
             if (file.equals(STANDARD_STREAM)) print(export);
             else save(export);
@@ -145,6 +145,6 @@ public final class ExportCommand extends MoveCommand {
         boolean isGone = failure instanceof KvException why && why.reason() == Reason.COMPACTED;
         return part
                 + " is not complete. "
-                + (isGone ? "Delete it, and begin again" : "Continue it with --resume");
+                + (isGone || isGiven("--partition") ? "Delete it, and begin again" : "Continue it with --resume");
     }
 }

@@ -70,10 +70,11 @@ final class ExportFile implements Closeable {
             return;
         }
         var done = PartialExport.read(Channels.newInputStream(channel));
-        if (done.isEmpty() || !export.canContinue(done.get().head())) {
+        if (done.isEmpty() || !export.canContinue(done.get())) {
             throw new MoveException(
                     Why.CANNOT_RESUME,
-                    part + " is not an export of this cluster, keyspace, prefix and revision");
+                    part + " is not an export of this cluster, history, keyspace, partition, prefix"
+ + " and revision: delete it, and begin again");
         }
         channel.truncate(done.get().bytes()).position(done.get().bytes());
         export.writeAfter(done.get(), Channels.newOutputStream(channel));

@@ -1,25 +1,43 @@
 package io.quorate.cli.move;
 
+import java.util.OptionalLong;
+import java.util.Optional;
 import com.fasterxml.jackson.core.JsonParseException;
 
 import io.quorate.cli.move.source.ExportMarkers;
 import io.quorate.cli.move.source.JsonFields;
 import io.quorate.client.Bytes;
 
-/** The first line of an export: which cluster, keyspace, prefix and revision it is from. */
-record ExportHeader(String cluster, String keyspace, long keyspaceId, Bytes prefix, long revision) {
+/**
+ * The first line of an export: which cluster, history, keyspace, scope and revision it is from.
+ *
+ * @param history empty in an export of a release before 0.5.0
+ * @param partitions how many the keyspace has; 0 if it is not partitioned, or {@code history} is empty
+ * @param partition present if the export has only that one
+ */
+record ExportHeader(String cluster, Optional<KeyspaceHistory> history, String keyspace, long keyspaceId, long partitions, OptionalLong partition, Bytes prefix, long revision) {
 
     static ExportHeader of(JsonFields line) throws JsonParseException {
         if (line.count("format") != ExportMarkers.FORMAT) throw line.error("another format");
         return new ExportHeader(
                 line.text("cluster_id"),
+                KeyspaceHistory.read(line),
                 line.text("keyspace"),
                 line.count("keyspace_id"),
+                line.has(ExportMarkers.PARTITIONS) ? line.count(ExportMarkers.PARTITIONS) : 0,
+                line.has(ExportMarkers.PARTITION) ? OptionalLong.of(line.count(ExportMarkers.PARTITION)) : OptionalLong.empty(),
                 line.bytes("prefix"),
                 line.count("revision"));
     }
 
-    ExportHeader at(long otherRevision) {
-        return new ExportHeader(cluster, keyspace, keyspaceId, prefix, otherRevision);
+    /** Whether another export has the same keys of the same history, at whichever revision. */
+    boolean hasSameSource(ExportHeader begun) {
+        return cluster.equals(begun.cluster)
+                && begun.history.map(history.orElseThrow()::continues).orElse(true)
+                && keyspace.equals(begun.keyspace)
+                && keyspaceId == begun.keyspaceId
+                && partitions == begun.partitions
+                && partition.equals(begun.partition)
+                && prefix.equals(begun.prefix);
     }
 }

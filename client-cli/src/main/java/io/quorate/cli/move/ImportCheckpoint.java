@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import java.util.Optional;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
@@ -25,10 +26,10 @@ import java.util.function.Predicate;
  *
  * @param task identifies the import by its source, target and options; another import cannot use
  *     the file
- * @param epoch the cluster's epoch, which rises at each disaster recovery. A recovery may lose
- *     imported keys, so a file from another epoch is rejected
+ * @param history the target's. A recovery may lose imported keys, so a file from another history
+ *     is rejected
  */
-record ImportCheckpoint(Path file, String task, long epoch) {
+record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
 
     /** Loads the saved stats. Returns the source's saved revision; empty if the import is new. */
     OptionalLong restore(ImportStats stats, Predicate<Bytes> exists) throws IOException {
@@ -41,11 +42,10 @@ record ImportCheckpoint(Path file, String task, long epoch) {
                 throw invalid(
                         "is the checkpoint of an import with another source, target or options");
             }
-            // The epoch counts restores and failovers. Checkpoints from before 0.4.0 lack it.
-            if (saved.has("epoch") && saved.count("epoch") != epoch) {
+            if (!isOfThisHistory(saved)) {
                 throw invalid(
-                        "is from before a promotion or a sole survivor, which may have lost its"
-                                + " keys: delete it to begin again");
+                        "is from another history of the keyspace, as before a promotion or a"
+ + " recovery that may have lost its keys: delete it to begin again");
             }
             // Check that the cluster still has a sample key that the earlier run stored. The
             // cluster may have been wiped and set up again with the same cluster id.
@@ -61,12 +61,20 @@ record ImportCheckpoint(Path file, String task, long epoch) {
         }
     }
 
-    void save(long revision, ImportStats stats) throws IOException {
+    /** Checkpoints of 0.4.0 have only the epoch, and earlier ones not even that. */
+private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
+Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);
+if (earlier.isPresent()) return history.continues(earlier.get());
+return !saved.has(KeyspaceHistory.EPOCH) || saved.count(KeyspaceHistory.EPOCH) == history.epoch();
+}
+
+void save(long revision, ImportStats stats) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         Path draft = Files.createTempFile(directory, file.getFileName() + ".", ".part");
         try {
             var json = new Json().object().field("import", task);
-            stats.write(json.field("epoch", epoch).field("revision", revision));
+            json.field(KeyspaceHistory.EPOCH, history.epoch()).field(KeyspaceHistory.GROUP, history.group());
+stats.write(json.field("revision", revision));
             Files.writeString(draft, json.end().toString(), StandardOpenOption.DSYNC);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

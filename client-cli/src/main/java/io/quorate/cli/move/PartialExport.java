@@ -24,7 +24,7 @@ import java.util.Optional;
  *
  * @param bytes the length of the valid beginning: the header line and the complete keys
  */
-record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
+record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValue, long bytes) {
 
     /** The longest line: six times the largest value, for escaping, plus room for the key. */
     private static final int LINE_BYTES_MAX = 7 * Limits.VALUE_BYTES_MAX;
@@ -63,10 +63,10 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
             JsonFields fields = JsonFields.read(json);
             if (json.nextToken() != null) throw fields.error("the line goes on");
             if (before.isEmpty())
-                return new PartialExport(ExportHeader.of(fields), 0, Bytes.EMPTY, bytes);
+                return new PartialExport(ExportHeader.of(fields), 0, Bytes.EMPTY, Bytes.EMPTY, bytes);
             PartialExport part = before.get();
             if (fields.isTrue(ExportMarkers.MORE_VALUES)) return part;
-            return new PartialExport(part.head, part.keys + 1, fields.bytes("key"), bytes);
+            return new PartialExport(part.head, part.keys + 1, fields.bytes("key"), fields.bytes("value"), bytes);
         }
     }
 }

@@ -19,7 +19,7 @@ final class ImportCheckpointTest {
     @TempDir private Path directory;
 
     private ImportCheckpoint inEpoch(long epoch) {
-        return new ImportCheckpoint(directory.resolve("state"), "task", epoch);
+        return new ImportCheckpoint(directory.resolve("state"), "task", new KeyspaceHistory(epoch, 2));
     }
 
     @Test
@@ -35,10 +35,18 @@ final class ImportCheckpointTest {
     }
 
     @Test
+void anImportDoesNotResumeInAKeyspaceThatHasBegunAgain() throws IOException {
+inEpoch(1).save(7, new ImportStats());
+var emptied = new ImportCheckpoint(inEpoch(1).file(), "task", new KeyspaceHistory(1, 3));
+
+assertThrows(MoveException.class, () -> emptied.restore(new ImportStats(), _ -> true));
+}
+
+@Test
     void aCheckpointOfAnEarlierReleaseStillResumes() throws IOException {
         inEpoch(1).save(7, new ImportStats());
         Path file = inEpoch(1).file();
-        Files.writeString(file, Files.readString(file).replace("\"epoch\":1,", ""));
+        Files.writeString(file, Files.readString(file).replace("\"epoch\":1,\"group\":2,", ""));
 
         assertEquals(OptionalLong.of(7), inEpoch(2).restore(new ImportStats(), _ -> true));
     }

@@ -72,7 +72,7 @@ final class ObjectDump {
         frame.checkEnded(json);
         if (!siblings.isEmpty()) throw valuesAreMissing();
         checkEtcdIsWhole();
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(frame.warnings());
         if (flagged > 0) {
             warnings.add("Quorate does not keep Consul's flags; keys that have some: " + flagged);
         }

@@ -1,5 +1,7 @@
 package io.quorate.deploy.partition;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static io.quorate.client.Bytes.utf8;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -97,6 +99,16 @@ class PartitionOutageIT {
     }
 
     @Test
+void anExportOfOnePartitionDoesNotPassForTheKeyspace(@TempDir Path directory) {
+Path file = directory.resolve("one.jsonl");
+kvctl("export --keyspace split --partition 1 " + file).expect(0);
+
+String warning = kvctl("import --dry-run " + file).expect(0).err();
+
+assertTrue(warning.contains("only the partitions [1] of"), warning);
+}
+
+@Test
     @Order(Integer.MAX_VALUE)
     void anInterruptedDeletionEndsWithoutItsClient() {
         Eventually.holds(
