@@ -131,6 +131,10 @@ public final class MethodSpecs {
                     read(LoadingGrpc.getDumpLeasesMethod())
                             .requires((user, its) -> user.mayDump(its.getContext()))
                             .routedBy(its -> keyspaceOf(its.getContext())),
+                    leader(LoadingGrpc.getHoldHistoryMethod())
+                            .requires((user, its) -> user.mayDump(its.getContext()))
+                            .routedBy(its -> keyspaceOf(its.getContext()))
+                            .with(Trait.REPEATABLE),
                     leader(LoadingGrpc.getLoadMethod())
                             .requires((user, its) -> user.mayLoad(its.getContext()))
                             .routedBy(its -> keyspaceOf(its.getContext()))

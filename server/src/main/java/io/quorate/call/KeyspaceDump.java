@@ -1,6 +1,7 @@
 package io.quorate.call;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Selection;
@@ -38,19 +39,15 @@ public final class KeyspaceDump {
         }
     }
 
-    public static List<SavedLease> leases(KeyValueView view, int keyspace) {
+    public static List<SavedLease> leases(KeyValueView view, int keyspace, Accounts accounts) {
         return LeaseRows.saved(view.store(), keyspace).stream()
-                .map(
-                        lease ->
-                                SavedLease.newBuilder()
-                                        .setId(lease.id())
-                                        .setTtlMs(Math.ceilDiv(lease.ttlNanos(), 1_000_000))
-                                        .build())
+                .map(new SavedLeases(accounts)::toWire)
                 .toList();
     }
 
     /** Writes a keyspace at the view's revision as a {@link KeyspaceFile}. */
-    public static void save(KeyValueView view, Keyspace keyspace, OutputStream out)
+    public static void save(
+            KeyValueView view, Keyspace keyspace, Accounts accounts, OutputStream out)
             throws IOException {
         var header = WireKeys.keyspace(keyspace, GroupId.FIRST).build();
         var to = new KeyspaceFile.Writer(out, header, view.revision());
@@ -60,7 +57,7 @@ public final class KeyspaceDump {
             if (!page.getMore()) break;
             after = Requests.bytes(page.getKvsList().getLast().getKey());
         }
-        to.leases(leases(view, keyspace.id()));
+        to.leases(leases(view, keyspace.id(), accounts));
         to.finish();
     }
 }

@@ -107,11 +107,16 @@ final class FullDiskPolicy {
             case Command.ChangePlacement(PlacementChange.MarkLost _) -> Need.NOTHING;
             // The deletion of a keyspace waits for its last revision to be recorded.
             case Command.RecordRevision _ -> Need.NOTHING;
+            // A hold on history keeps a compaction from freeing space, so it must be able to end.
+            case Command.HoldHistory hold -> hold.isRelease() ? Need.NOTHING : Need.FREE_SPACE;
             // These commands delete the keys of expired leases, and recording those deletes takes
             // space. But the same commands also free space, by purging the rows of deleted
             // keyspaces. So they are allowed on a full disk while a purge is pending.
             case Command.Clock _, Command.ExpireLeases _ ->
-                    state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
+                    state.keyspaces().hasDeleted()
+                                    || state.keptRevision() < state.compactedRevision()
+                            ? Need.NOTHING
+                            : Need.HISTORY;
             case Command.RegisterClient _,
                     Command.KeepAliveClient _,
                     Command.UnregisterClient _,

@@ -17,6 +17,12 @@ import java.util.OptionalLong;
  */
 final class LogTimeProposer {
 
+    /**
+     * How old the log time may get while a key has a time to live. A backup and a new leader know
+     * only the log time, so they give each such key this much more at most.
+     */
+    private static final long AGE_NANOS_MAX = 3_000_000_000L;
+
     private final EngineView engineView;
     private final KeyValueMachine state;
     private final LogTime time = new LogTime();
@@ -83,6 +89,11 @@ final class LogTimeProposer {
         OptionalLong now = time.at(nowNanos);
         if (isInFlight || now.isEmpty()) return Long.MAX_VALUE;
         OptionalLong deadline = state.nextDeadline();
+        if (state.hasRunningTimesToLive())
+            deadline =
+                    OptionalLong.of(
+                            Math.min(
+                                    deadline.orElse(Long.MAX_VALUE), state.time() + AGE_NANOS_MAX));
         return deadline.isPresent() ? deadline.getAsLong() - now.getAsLong() : Long.MAX_VALUE;
     }
 

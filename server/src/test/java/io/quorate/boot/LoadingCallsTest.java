@@ -194,7 +194,8 @@ final class LoadingCallsTest {
                         () -> leases.list(ListLeasesRequest.getDefaultInstance())))
             assertEquals(ErrorReason.KEYSPACE_LOADING, reason(call));
 
-        var lease = SavedLease.newBuilder().setId(WIDE).setTtlMs(600_000).build();
+        var lease =
+                SavedLease.newBuilder().setId(WIDE).setTtlMs(600_000).setUser("anonymous").build();
         load(step().setLeases(LoadRequest.Leases.newBuilder().addLeases(lease)));
         for (int attempt = 0; attempt < 2; attempt++)
             load(step().setFinish(LoadRequest.Finish.newBuilder().setRevision(BASE + 3)));

@@ -59,6 +59,22 @@ final class LogTimeReplicaTest {
                 surely(new Command.KeepAliveClient(client)));
     }
 
+    /** A backup and a new leader know only the log time. */
+    @Test
+    void anIdleLeaderLogsTheTimeWhileAKeyHasATimeToLive() {
+        long ttlNanos = 600_000_000_000L;
+        Bytes key = Bytes.utf8("k");
+        surely(new Command.Put(1, key, Bytes.EMPTY, 0, ttlNanos, Previous.LEFT_OUT));
+        long index = cluster.leader().status().appliedIndex();
+        cluster.run(7_000);
+        assertEquals(index + 2, cluster.leader().status().appliedIndex());
+
+        surely(new Command.Put(1, key, Bytes.EMPTY));
+        index = cluster.leader().status().appliedIndex();
+        cluster.run(7_000);
+        assertEquals(index, cluster.leader().status().appliedIndex());
+    }
+
     /** Nobody led meanwhile, so that time does not count. */
     @Test
     void aChangeOfLeaderBringsNoDeadlineNearer() {

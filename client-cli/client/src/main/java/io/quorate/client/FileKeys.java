@@ -5,11 +5,10 @@ import io.quorate.wire.KeyspaceFile;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 
 /** The keys of a keyspace's file. It collects the leases that it passes. */
@@ -17,7 +16,7 @@ final class FileKeys implements Iterator<KeyValue> {
 
     private final KeyspaceFile.Reader reader;
     private final Runnable afterKey;
-    private final Map<Long, Duration> leases = new HashMap<>();
+    private final List<SavedLease> leases = new ArrayList<>();
     private Iterator<io.quorate.v1.KeyValue> page = Collections.emptyIterator();
 
     FileKeys(KeyspaceFile.Reader reader, Runnable afterKey) {
@@ -25,7 +24,7 @@ final class FileKeys implements Iterator<KeyValue> {
         this.afterKey = afterKey;
     }
 
-    Map<Long, Duration> leases() {
+    List<SavedLease> leases() {
         return leases;
     }
 
@@ -35,8 +34,7 @@ final class FileKeys implements Iterator<KeyValue> {
             while (!page.hasNext()) {
                 Optional<KeyspaceFile.Page> next = reader.next();
                 if (next.isEmpty()) return false;
-                for (SavedLease lease : next.get().leases())
-                    leases.put(lease.getId(), Duration.ofMillis(lease.getTtlMs()));
+                leases.addAll(next.get().leases());
                 page = next.get().keys().iterator();
             }
             return true;

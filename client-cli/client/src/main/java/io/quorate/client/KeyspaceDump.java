@@ -80,6 +80,14 @@ final class KeyspaceDump {
     /** Writes the file. It gets its end only if {@code lastCheck} does not throw. */
     SavedKeyspace save(KeyspaceState state, OutputStream out, Runnable lastCheck)
             throws IOException {
+        try (var hold = new HistoryHold(client)) {
+            return save(state, out, lastCheck, hold);
+        }
+    }
+
+    private SavedKeyspace save(
+            KeyspaceState state, OutputStream out, Runnable lastCheck, HistoryHold hold)
+            throws IOException {
         Keyspace keyspace = state.keyspace();
         Page page = page(0, ByteString.EMPTY);
         long revision = page.header().revision();
@@ -99,6 +107,7 @@ final class KeyspaceDump {
             keys += page.kvs().size();
             for (KeyValue kv : page.kvs()) bytes += kv.getKey().size() + kv.getValue().size();
             if (!page.more()) break;
+            hold.renewIfDue();
             page = page(revision, page.lastKey());
         }
         file.leases(leases);

@@ -109,6 +109,18 @@ public final class KeyspaceLoader {
      * @throws IOException also if the file is damaged, which may show only after keys were stored
      */
     public String mergeFile(InputStream file, Runnable afterKey) throws IOException {
+        return mergeFile(file, afterKey, "");
+    }
+
+    /**
+     * Like {@link #mergeFile(InputStream, Runnable)}. A lease belongs to the user of its saved
+     * name.
+     *
+     * @param defaultUser gets each lease whose user this cluster lacks, or that the file does not
+     *     name, as one of 0.4.0. If empty, the former are only root's, and the latter everybody's
+     */
+    public String mergeFile(InputStream file, Runnable afterKey, String defaultUser)
+            throws IOException {
         var reader = new KeyspaceFile.Reader(file);
         var keys = new FileKeys(reader, afterKey);
         try {
@@ -116,7 +128,7 @@ public final class KeyspaceLoader {
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }
-        leases(keys.leases());
+        store(keys.leases(), defaultUser);
         return reader.check().hash();
     }
 
@@ -198,22 +210,29 @@ public final class KeyspaceLoader {
 
     /** Stores leases by id, with their granted times. None expires before {@link #finish}. */
     public void leases(Map<Long, Duration> granted) {
+        List<SavedLease> all = new ArrayList<>();
+        granted.forEach(
+                (id, ttl) ->
+                        all.add(
+                                SavedLease.newBuilder()
+                                        .setId(id)
+                                        .setTtlMs(ttl.toMillis())
+                                        .build()));
+        store(all, "");
+    }
+
+    private void store(List<SavedLease> leases, String defaultUser) {
         var batch =
                 new Batch<SavedLease>(
                         some ->
                                 request()
                                         .setLeases(
                                                 LoadRequest.Leases.newBuilder()
-                                                        .addAllLeases(some)));
-        granted.forEach(
-                (id, ttl) ->
-                        batch.add(
-                                SavedLease.newBuilder()
-                                        .setId(id)
-                                        .setTtlMs(ttl.toMillis())
-                                        .build()));
+                                                        .addAllLeases(some)
+                                                        .setDefaultUser(defaultUser)));
+        leases.forEach(batch::add);
         batch.flush();
-        loaded.addAll(granted.keySet());
+        leases.forEach(lease -> loaded.add(lease.getId()));
     }
 
     /**

@@ -382,7 +382,8 @@ public final class Keyspaces {
      * restore} reads. The timeout limits each request. The stream is not closed.
      *
      * @throws KvException with {@code INVALID} for a quorum keyspace, with {@code KEYSPACE_LOADING}
-     *     for a loading one, and with {@code COMPACTED} if a compaction passes the revision
+     *     for a loading one, and with {@code COMPACTED} if a compaction passes the revision after
+     *     the stream has stalled for five minutes, or the group has written 2 GiB
      */
     public SavedKeyspace save(String name, OutputStream out) throws IOException {
         KeyspaceState state = savable(name);

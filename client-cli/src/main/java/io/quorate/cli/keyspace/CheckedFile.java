@@ -46,9 +46,9 @@ record CheckedFile(Path path, KeyspaceFile.Summary summary) {
     }
 
     /** Reads the file again, and stores its keys and leases. */
-    void load(KeyspaceLoader loader, Runnable afterKey) throws IOException {
+    void load(KeyspaceLoader loader, String defaultUser, Runnable afterKey) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(path))) {
-            if (!loader.mergeFile(in, afterKey).equals(summary.hash()))
+            if (!loader.mergeFile(in, afterKey, defaultUser).equals(summary.hash()))
                 throw new IOException(path + " has changed meanwhile");
         }
     }

@@ -126,7 +126,9 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
         if (tenant.hasOwner() && replication == Replication.quorum)
             throw usageError("a quorum keyspace cannot have an owner");
         if (partitions.isPresent()) rejectOptions("with --partitions", "--owner");
-        tenant.checkOwner(client);
+        Optional<String> home = tenant.homeOfOwner(client).filter(its -> !its.equals(name));
+        if (home.isPresent())
+            return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceState made = create(client.keyspaces());
         setOwner(client);
         return KeyspaceFormatter.print(this, made);

@@ -8,6 +8,7 @@ import io.quorate.cli.group.GroupCommand;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.client.DoneException;
 import io.quorate.client.Keyspace;
@@ -184,7 +185,10 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                 + name
                                 + " began to load without this --revision-floor: delete it first");
         }
-        tenant.checkOwner(client);
+        Optional<String> home = tenant.homeOfOwner(client).filter(its -> !its.equals(name));
+        // A copy of the owner's home takes its place.
+        if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
+            return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
         Optional<String> tooSmall = checked.whyNotWithin(limits);
         if (existing.isEmpty() && tooSmall.isPresent())
@@ -199,10 +203,11 @@ final class KeyspaceRestoreCommand extends Subcommand {
         } catch (OutcomeUnknownException | DoneException why) {
             return stopped(why, wayOn);
         }
+        if (home.isEmpty()) addOwner(client, name);
         long revision;
         var keys = new AtomicLong();
         try (var _ = ProgressLine.show(streams(), "restore", keys::get)) {
-            checked.load(loader, keys::incrementAndGet);
+            checked.load(loader, tenant.owner(), keys::incrementAndGet);
             revision = loader.finish(loader.baseRevision());
         } catch (KvException why) {
             return stopped(why, wayOn);
@@ -212,6 +217,21 @@ final class KeyspaceRestoreCommand extends Subcommand {
         } catch (KvException why) {
             return stopped(why, "the keyspace is restored, but " + tenant.ownerAdvice(name));
         }
+        home.ifPresent(
+                old ->
+                        warn(
+                                "the home of "
+                                        + tenant.owner()
+                                        + " is now "
+                                        + name
+                                        + ", and no longer "
+                                        + old));
+        if (hasUsers(client))
+            warn(
+                    "grants are not restored: if roles had rights in the saved keyspace,"
+                            + " give them again with 'kvctl role grant --keyspace "
+                            + name
+                            + "'");
         SavedKeyspace saved = SavedKeyspaceFormatter.saved(name, checked.summary());
         return print(
                 "restored "
@@ -221,6 +241,30 @@ final class KeyspaceRestoreCommand extends Subcommand {
                 json ->
                         SavedKeyspaceFormatter.fields(json, file, saved)
                                 .field("new_revision", revision));
+    }
+
+    /** The owner must exist before its leases are loaded. */
+    private void addOwner(KvClient client, String name) {
+        try {
+            tenant.setOwner(client, name);
+        } catch (KvException refused) {
+            // The data matters more. The owner is set again after the load, which reports a
+            // refusal.
+        }
+    }
+
+    /** True also if the cluster does not say. */
+    private static boolean hasUsers(KvClient client) {
+        try {
+            return client.auth().status().enabled();
+        } catch (KvException unknown) {
+            return true;
+        }
+    }
+
+    private void warn(String warning) {
+        if (wantsJson()) streams().error(Json.of(json -> json.field("warning", warning)));
+        else printNote(warning + ".");
     }
 
     /** A kvd that was killed may have left its own directory in it. */

@@ -20,8 +20,9 @@ final class TenantOptions {
             names = "--owner",
             paramLabel = "USER",
             description =
-                    "Make the keyspace the home of USER, who is added if missing."
-                            + " Needs the right root.")
+                    "Make the keyspace the home of USER, who is added if missing. Refused"
+                            + " if USER has another home, unless that is the keyspace which is"
+                            + " restored. Needs the right root.")
     private Optional<String> owner = Optional.empty();
 
     TenantSettings settings(Optional<Integer> copies, long historyBytesMax) {
@@ -34,11 +35,26 @@ final class TenantOptions {
         return owner.isPresent();
     }
 
-    /** With an owner, fails while users are off or without the right root. Changes nothing. */
-    void checkOwner(KvClient client) {
-        if (hasOwner()) {
-            var _ = client.users().list();
-        }
+    /** The owner's name; empty if none is given. */
+    String owner() {
+        return owner.orElse("");
+    }
+
+    /**
+     * The keyspace that is the owner's home now, if any. With an owner, fails while users are off
+     * or without the right root.
+     */
+    Optional<String> homeOfOwner(KvClient client) {
+        return owner.map(user -> client.users().details().homes().get(user))
+                .filter(home -> !home.isEmpty());
+    }
+
+    /** Why the owner does not leave its home for this keyspace, and what to do instead. */
+    String whyOwnerStays(String home, String keyspace) {
+        return ("%1$s is at home in the keyspace %2$s, and its clients would no longer see"
+                        + " those keys: leave out --owner. Then let it in with 'kvctl role"
+                        + " grant', or move it with 'kvctl user set-home %1$s %3$s'")
+                .formatted(owner(), home, keyspace);
     }
 
     void setOwner(KvClient client, String keyspace) {

@@ -1,8 +1,5 @@
 package io.quorate.cli.move;
 
-import io.quorate.client.core.Reason;
-import io.quorate.client.KvException;
-import java.util.OptionalLong;
 import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
@@ -14,9 +11,11 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
 import io.quorate.client.Partitioning;
 import io.quorate.client.Partitions;
 import io.quorate.client.RangeQuery;
+import io.quorate.client.core.Reason;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,11 +48,12 @@ final class Export {
     private long keysWithUnknownTtl;
 
     /**
- * Prepares an export of {@code keyspace}, which must be the keyspace of the client.
- *
- * @param partition present if the client reads only that partition
- */
-Export(KvClient client, String keyspace, OptionalLong partition, Bytes prefix) { this.client = client;
+     * Prepares an export of {@code keyspace}, which must be the keyspace of the client.
+     *
+     * @param partition present if the client reads only that partition
+     */
+    Export(KvClient client, String keyspace, OptionalLong partition, Bytes prefix) {
+        this.client = client;
         latest =
                 client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
                         .partitionOf(prefix);
@@ -67,7 +68,16 @@ Export(KvClient client, String keyspace, OptionalLong partition, Bytes prefix) {
                         .map(Partitions::partitioning)
                         .filter(its -> !its.areTogether(Keys.prefix(prefix)));
         int count = client.keyspaces().partitioning(keyspace).map(Partitioning::count).orElse(0);
-head = new ExportHeader(cluster, Optional.of(KeyspaceHistory.of(state)), keyspace, state.keyspace().id(), count, partition, prefix, now.revision());
+        head =
+                new ExportHeader(
+                        cluster,
+                        Optional.of(KeyspaceHistory.of(state)),
+                        keyspace,
+                        state.keyspace().id(),
+                        count,
+                        partition,
+                        prefix,
+                        now.revision());
     }
 
     /** Whether all keys are of one revision. A ring has none, and each partition has its own. */
@@ -102,22 +112,28 @@ head = new ExportHeader(cluster, Optional.of(KeyspaceHistory.of(state)), keyspac
     }
 
     boolean canContinue(PartialExport done) {
-ExportHeader begun = done.head();
-if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision())) return false;
-// Only a revision shows that an export of an earlier release is of this history.
-if (!hasRevision()) return begun.history().isPresent() || head.history().orElseThrow().epoch() == 0;
-return done.keys() == 0 || hasLastKeyOf(done);
-}
+        ExportHeader begun = done.head();
+        if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
+            return false;
+        // Only a revision shows that an export of an earlier release is of this history.
+        if (!hasRevision())
+            return begun.history().isPresent() || head.history().orElseThrow().epoch() == 0;
+        return done.keys() == 0 || hasLastKeyOf(done);
+    }
 
-/** A cluster that was wiped and set up again has the same id, but other keys. */
-private boolean hasLastKeyOf(PartialExport done) {
-try {
-return KeyCursor.atRevision(latest, done.head().revision()).get(done.lastKey()).kv().map(KeyValue::value).equals(Optional.of(done.lastValue()));
-} catch (KvException why) {
-if (why.reason() == Reason.FUTURE_REVISION) return false;
-throw why;
-}
-}
+    /** A cluster that was wiped and set up again has the same id, but other keys. */
+    private boolean hasLastKeyOf(PartialExport done) {
+        try {
+            return KeyCursor.atRevision(latest, done.head().revision())
+                    .get(done.lastKey())
+                    .kv()
+                    .map(KeyValue::value)
+                    .equals(Optional.of(done.lastValue()));
+        } catch (KvException why) {
+            if (why.reason() == Reason.FUTURE_REVISION) return false;
+            throw why;
+        }
+    }
 
     void writeAfter(PartialExport done, OutputStream out) throws IOException {
         head = done.head();

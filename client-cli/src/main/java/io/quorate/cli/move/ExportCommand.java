@@ -1,6 +1,5 @@
 package io.quorate.cli.move;
 
-import java.util.OptionalLong;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.output.ExitCode;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 @Command(
@@ -72,7 +72,9 @@ public final class ExportCommand extends MoveCommand {
         var export =
                 new Export(
                         isGiven("--partition") ? ofPartition(client) : client,
-                        keyspace(), isGiven("--partition") ? OptionalLong.of(partition) : OptionalLong.empty(), prefix());
+                        keyspace(),
+                        isGiven("--partition") ? OptionalLong.of(partition) : OptionalLong.empty(),
+                        prefix());
         try {
             if (file.equals(STANDARD_STREAM)) print(export);
             else save(export);
@@ -145,6 +147,8 @@ public final class ExportCommand extends MoveCommand {
         boolean isGone = failure instanceof KvException why && why.reason() == Reason.COMPACTED;
         return part
                 + " is not complete. "
-                + (isGone || isGiven("--partition") ? "Delete it, and begin again" : "Continue it with --resume");
+                + (isGone || isGiven("--partition")
+                        ? "Delete it, and begin again"
+                        : "Continue it with --resume");
     }
 }

@@ -73,8 +73,9 @@ final class ExportFile implements Closeable {
         if (done.isEmpty() || !export.canContinue(done.get())) {
             throw new MoveException(
                     Why.CANNOT_RESUME,
-                    part + " is not an export of this cluster, history, keyspace, partition, prefix"
- + " and revision: delete it, and begin again");
+                    part
+                            + " is not an export of this cluster, history, keyspace, partition,"
+                            + " prefix and revision: delete it, and begin again");
         }
         channel.truncate(done.get().bytes()).position(done.get().bytes());
         export.writeAfter(done.get(), Channels.newOutputStream(channel));

@@ -26,13 +26,15 @@ final class ExportWriter {
         json.writeNumberField("format", ExportMarkers.FORMAT);
         json.writeStringField("cluster_id", head.cluster());
         KeyspaceHistory history = head.history().orElseThrow();
-json.writeNumberField(KeyspaceHistory.EPOCH, history.epoch());
-json.writeNumberField(KeyspaceHistory.GROUP, history.group());
-json.writeStringField("keyspace", head.keyspace());
+        json.writeNumberField(KeyspaceHistory.EPOCH, history.epoch());
+        json.writeNumberField(KeyspaceHistory.GROUP, history.group());
+        json.writeStringField("keyspace", head.keyspace());
         json.writeNumberField("keyspace_id", head.keyspaceId());
-        if (head.partitions() > 0) json.writeNumberField(ExportMarkers.PARTITIONS, head.partitions());
-if (head.partition().isPresent()) json.writeNumberField(ExportMarkers.PARTITION, head.partition().getAsLong());
-bytes("prefix", head.prefix());
+        if (head.partitions() > 0)
+            json.writeNumberField(ExportMarkers.PARTITIONS, head.partitions());
+        if (head.partition().isPresent())
+            json.writeNumberField(ExportMarkers.PARTITION, head.partition().getAsLong());
+        bytes("prefix", head.prefix());
         json.writeNumberField("revision", head.revision());
         endLine();
     }

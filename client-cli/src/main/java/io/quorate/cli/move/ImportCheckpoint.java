@@ -1,6 +1,5 @@
 package io.quorate.cli.move;
 
-import java.util.Optional;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
@@ -26,8 +26,8 @@ import java.util.function.Predicate;
  *
  * @param task identifies the import by its source, target and options; another import cannot use
  *     the file
- * @param history the target's. A recovery may lose imported keys, so a file from another history
- *     is rejected
+ * @param history the target's. A recovery may lose imported keys, so a file from another history is
+ *     rejected
  */
 record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
 
@@ -45,7 +45,8 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
             if (!isOfThisHistory(saved)) {
                 throw invalid(
                         "is from another history of the keyspace, as before a promotion or a"
- + " recovery that may have lost its keys: delete it to begin again");
+                                + " recovery that may have lost its keys:"
+                                + " delete it to begin again");
             }
             // Check that the cluster still has a sample key that the earlier run stored. The
             // cluster may have been wiped and set up again with the same cluster id.
@@ -62,19 +63,21 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
     }
 
     /** Checkpoints of 0.4.0 have only the epoch, and earlier ones not even that. */
-private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
-Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);
-if (earlier.isPresent()) return history.continues(earlier.get());
-return !saved.has(KeyspaceHistory.EPOCH) || saved.count(KeyspaceHistory.EPOCH) == history.epoch();
-}
+    private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
+        Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);
+        if (earlier.isPresent()) return history.continues(earlier.get());
+        return !saved.has(KeyspaceHistory.EPOCH)
+                || saved.count(KeyspaceHistory.EPOCH) == history.epoch();
+    }
 
-void save(long revision, ImportStats stats) throws IOException {
+    void save(long revision, ImportStats stats) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         Path draft = Files.createTempFile(directory, file.getFileName() + ".", ".part");
         try {
             var json = new Json().object().field("import", task);
-            json.field(KeyspaceHistory.EPOCH, history.epoch()).field(KeyspaceHistory.GROUP, history.group());
-stats.write(json.field("revision", revision));
+            json.field(KeyspaceHistory.EPOCH, history.epoch())
+                    .field(KeyspaceHistory.GROUP, history.group());
+            stats.write(json.field("revision", revision));
             Files.writeString(draft, json.end().toString(), StandardOpenOption.DSYNC);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

@@ -63,10 +63,12 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValu
             JsonFields fields = JsonFields.read(json);
             if (json.nextToken() != null) throw fields.error("the line goes on");
             if (before.isEmpty())
-                return new PartialExport(ExportHeader.of(fields), 0, Bytes.EMPTY, Bytes.EMPTY, bytes);
+                return new PartialExport(
+                        ExportHeader.of(fields), 0, Bytes.EMPTY, Bytes.EMPTY, bytes);
             PartialExport part = before.get();
             if (fields.isTrue(ExportMarkers.MORE_VALUES)) return part;
-            return new PartialExport(part.head, part.keys + 1, fields.bytes("key"), fields.bytes("value"), bytes);
+            return new PartialExport(
+                    part.head, part.keys + 1, fields.bytes("key"), fields.bytes("value"), bytes);
         }
     }
 }

@@ -31,7 +31,10 @@ final class ExportHeaderTest {
         lines.begin(one);
         lines.flush();
 
-        ExportHeader read = PartialExport.read(new ByteArrayInputStream(file.toByteArray())).orElseThrow().head();
+        ExportHeader read =
+                PartialExport.read(new ByteArrayInputStream(file.toByteArray()))
+                        .orElseThrow()
+                        .head();
 
         assertEquals(one, read);
         assertFalse(WHOLE.hasSameSource(read));
@@ -41,6 +44,16 @@ final class ExportHeaderTest {
     /** Such an export does not say whether it has one partition or all. */
     @Test
     void aPartitionedKeyspaceDoesNotContinueAnExportOfAnEarlierRelease() {
-        assertFalse(WHOLE.hasSameSource(new ExportHeader("c", Optional.empty(), "users", 2, 0, OptionalLong.empty(), Bytes.EMPTY, 0)));
+        assertFalse(
+                WHOLE.hasSameSource(
+                        new ExportHeader(
+                                "c",
+                                Optional.empty(),
+                                "users",
+                                2,
+                                0,
+                                OptionalLong.empty(),
+                                Bytes.EMPTY,
+                                0)));
     }
 }

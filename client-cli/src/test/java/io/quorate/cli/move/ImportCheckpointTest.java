@@ -19,7 +19,8 @@ final class ImportCheckpointTest {
     @TempDir private Path directory;
 
     private ImportCheckpoint inEpoch(long epoch) {
-        return new ImportCheckpoint(directory.resolve("state"), "task", new KeyspaceHistory(epoch, 2));
+        return new ImportCheckpoint(
+                directory.resolve("state"), "task", new KeyspaceHistory(epoch, 2));
     }
 
     @Test
@@ -35,14 +36,14 @@ final class ImportCheckpointTest {
     }
 
     @Test
-void anImportDoesNotResumeInAKeyspaceThatHasBegunAgain() throws IOException {
-inEpoch(1).save(7, new ImportStats());
-var emptied = new ImportCheckpoint(inEpoch(1).file(), "task", new KeyspaceHistory(1, 3));
+    void anImportDoesNotResumeInAKeyspaceThatHasBegunAgain() throws IOException {
+        inEpoch(1).save(7, new ImportStats());
+        var emptied = new ImportCheckpoint(inEpoch(1).file(), "task", new KeyspaceHistory(1, 3));
 
-assertThrows(MoveException.class, () -> emptied.restore(new ImportStats(), _ -> true));
-}
+        assertThrows(MoveException.class, () -> emptied.restore(new ImportStats(), _ -> true));
+    }
 
-@Test
+    @Test
     void aCheckpointOfAnEarlierReleaseStillResumes() throws IOException {
         inEpoch(1).save(7, new ImportStats());
         Path file = inEpoch(1).file();

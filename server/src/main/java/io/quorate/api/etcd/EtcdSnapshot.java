@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.state.table.HistoryHoldTable;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.DumpKeysRequest;
 import io.quorate.v1.DumpKeysResponse;
 import io.quorate.v1.DumpLeasesRequest;
+import io.quorate.v1.HoldHistoryRequest;
 import io.quorate.v1.KeyspaceResponse;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.LoadingGrpc;
@@ -17,12 +19,16 @@ import io.quorate.wire.KeyspaceFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Serves etcd's Snapshot call for a tenant. It sends the file of {@code kvctl keyspace save}, page
  * by page, as fast as the client reads. Runs on the event loop.
  */
 final class EtcdSnapshot {
+
+    /** How often the hold on the history is renewed while the client reads. */
+    private static final long RENEWAL_NANOS = HistoryHoldTable.IDLE_NANOS_MAX / 10;
 
     private interface Step {
         void write() throws IOException;
@@ -33,6 +39,8 @@ final class EtcdSnapshot {
     private final ByteString.Output unsent = ByteString.newOutput();
     private KeyspaceFile.Writer file;
     private long revision;
+    private final long holdId = ThreadLocalRandom.current().nextLong();
+    private long heldNanos;
     private CompletableFuture<Void> ready = new CompletableFuture<>();
 
     private EtcdSnapshot(EtcdCall call, ServerCallStreamObserver<Etcd.SnapshotResponse> responses) {
@@ -58,7 +66,15 @@ final class EtcdSnapshot {
 
     private CompletableFuture<Void> begin(KeyspaceResponse described) {
         if (described.getKeyspace().hasLoading()) throw KeyspaceErrors.loading();
-        return page(ByteString.EMPTY)
+        call.onEnd(
+                () -> {
+                    var _ =
+                            call.detached()
+                                    .ask(
+                                            LoadingGrpc.getHoldHistoryMethod(),
+                                            holdRequest().setRelease(true).build());
+                });
+        return hold().thenCompose(_ -> page(ByteString.EMPTY))
                 .thenCompose(
                         first -> {
                             revision = first.getHeader().getRevision();
@@ -74,6 +90,23 @@ final class EtcdSnapshot {
                                     .thenRun(() -> sendKeys(first, all))
                                     .thenCompose(_ -> all);
                         });
+    }
+
+    /** Without a hold, as on a full disk, the save goes on and fails only at a compaction. */
+    private CompletableFuture<?> hold() {
+        heldNanos = System.nanoTime();
+        return call.ask(LoadingGrpc.getHoldHistoryMethod(), holdRequest().build())
+                .handle((_, _) -> heldNanos);
+    }
+
+    private CompletableFuture<?> renewHoldIfDue() {
+        return System.nanoTime() - heldNanos < RENEWAL_NANOS
+                ? CompletableFuture.completedFuture(null)
+                : hold();
+    }
+
+    private HoldHistoryRequest.Builder holdRequest() {
+        return HoldHistoryRequest.newBuilder().setId(holdId);
     }
 
     /** The leases are read early, because they may end while a slow client reads the keys. */
@@ -103,7 +136,8 @@ final class EtcdSnapshot {
                         ? CompletableFuture.completedFuture(null)
                         : new CompletableFuture<>();
         var _ =
-                ready.thenCompose(_ -> page(last))
+                ready.thenCompose(_ -> renewHoldIfDue())
+                        .thenCompose(_ -> page(last))
                         .thenAccept(next -> sendKeys(next, all))
                         .exceptionally(
                                 why -> {

@@ -126,7 +126,7 @@ final class GroupServices {
                 LeasesGrpc.bindService(leases),
                 HistoryGrpc.bindService(history),
                 LoadingGrpc.bindService(
-                        new LoadingService(context, local.firstState()::clusterVersion)),
+                        new LoadingService(context, group.state(), local.firstState())),
                 LocksGrpc.bindService(locks),
                 ElectionsGrpc.bindService(locks),
                 ClusterGrpc.bindService(new ClusterService(context, description, checks)),

@@ -12,9 +12,11 @@ import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceDump;
 import io.quorate.call.Requests;
+import io.quorate.call.SavedLeases;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.KeyVersion;
@@ -36,6 +38,8 @@ import io.quorate.v1.DumpKeysRequest;
 import io.quorate.v1.DumpKeysResponse;
 import io.quorate.v1.DumpLeasesRequest;
 import io.quorate.v1.DumpLeasesResponse;
+import io.quorate.v1.HoldHistoryRequest;
+import io.quorate.v1.HoldHistoryResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.LoadRequest;
 import io.quorate.v1.LoadResponse;
@@ -49,10 +53,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.IntSupplier;
 
-/** Copies a keyspace out and in, with its revisions and leases. */
-record LoadingService(GroupContext group, IntSupplier clusterVersion)
+/**
+ * Copies a keyspace out and in, with its revisions and leases.
+ *
+ * @param own this node's state of the group
+ * @param first this node's state of group 1
+ */
+record LoadingService(GroupContext group, KeyValueMachine own, KeyValueMachine first)
         implements LoadingGrpc.AsyncService {
 
     /** The most bytes of a request that one command takes, unless its first item has more. */
@@ -60,9 +68,11 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
 
     private static final Version REMOVED = new Version(Bytes.EMPTY, 0, 0, 0, 0);
 
-    /** Reads a view of a keyspace on the read pool. */
+    /**
+     * Reads a view of a keyspace on the read pool. {@code accounts} has all who own a lease in it.
+     */
     private interface Dump<T> {
-        T read(ResponseHeader header, KeyValueView view, int keyspace);
+        T read(ResponseHeader header, KeyValueView view, int keyspace, Accounts accounts);
     }
 
     @Override
@@ -72,11 +82,11 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
         Bytes after = Requests.bytes(request.getAfter());
         Requests.check(Limits.whyInvalidBound(after));
         Dump<DumpKeysResponse> page =
-                (header, view, keyspace) -> {
+                (header, view, keyspace, _) -> {
                     Optional<LoadProgress> load = LoadTable.loading(view.store());
                     long at = wanted == 0 || load.isPresent() ? view.revision() : wanted;
                     long shown = load.map(its -> its.last().revision()).orElse(at);
-                    return KeyspaceDump.keys(view, keyspace, at, after)
+                    return KeyspaceDump.keys(view.backTo(at), keyspace, at, after)
                             .setHeader(header.toBuilder().setRevision(shown))
                             .build();
                 };
@@ -87,10 +97,10 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
     public void dumpLeases(
             DumpLeasesRequest request, StreamObserver<DumpLeasesResponse> responses) {
         Dump<DumpLeasesResponse> all =
-                (header, view, keyspace) ->
+                (header, view, keyspace, accounts) ->
                         DumpLeasesResponse.newBuilder()
                                 .setHeader(header)
-                                .addAllLeases(KeyspaceDump.leases(view, keyspace))
+                                .addAllLeases(KeyspaceDump.leases(view, keyspace, accounts))
                                 .build();
         dump(request.getContext(), 0, responses, all);
     }
@@ -100,17 +110,57 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
         ViewReads reads = group.reads();
         FailureCallback caller = group.names().failureCallback(responses);
         ViewReads.ViewReader reader =
-                (header, view, keyspace) ->
-                        reads.onPool(
-                                view,
-                                caller,
-                                its -> dump.read(header, its, keyspace),
-                                response -> Responses.send(responses, response));
+                (header, view, keyspace) -> {
+                    Accounts accounts = accounts();
+                    reads.onPool(
+                            view,
+                            caller,
+                            its -> dump.read(header, its, keyspace, accounts),
+                            response -> Responses.send(responses, response));
+                };
         var guard = new DumpGuard(this, Permit.ofCall(), revision);
         reads.begin(ReadLevel.LINEARIZABLE, context.getKeyspace(), guard, caller, reader);
     }
 
-    /** Admits a dump at a revision that can be read, or at 0, or of a loading keyspace. */
+    private Accounts accounts() {
+        return first.accounts().orNewer(own.accounts());
+    }
+
+    @Override
+    public void holdHistory(
+            HoldHistoryRequest request, StreamObserver<HoldHistoryResponse> responses) {
+        Permit permit = Permit.ofCall();
+        IntConsumer submit =
+                keyspace -> {
+                    if (!savesWhole())
+                        throw GrpcErrors.unsupported(
+                                ClusterVersion.neededFor(
+                                        "a hold on history", ClusterVersion.WITH_WHOLE_SAVES));
+                    var command =
+                            new Command.HoldHistory(
+                                    keyspace, request.getId(), request.getRelease());
+                    group.writes()
+                            .command(
+                                    permit,
+                                    command,
+                                    responses,
+                                    (_, at) ->
+                                            HoldHistoryResponse.newBuilder()
+                                                    .setHeader(group.headers().ofChange(at))
+                                                    .build());
+                };
+        group.names().resolve(request.getContext().getKeyspace(), responses, submit);
+    }
+
+    /** A new group raises its own version a moment after its election, so group 1's counts too. */
+    private boolean savesWhole() {
+        return Math.max(first.clusterVersion(), own.clusterVersion())
+                >= ClusterVersion.WITH_WHOLE_SAVES;
+    }
+
+    /**
+     * Admits a dump at a revision that can be read or is held, or at 0, or of a loading keyspace.
+     */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {
 
@@ -128,7 +178,7 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
         public boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
             if (!allows(state, keyspace, caller)) return false;
             Optional<String> tooOld = service.whyTooOld();
-            long first = Math.max(state.compactedRevision(), state.jumps().readableFrom(revision));
+            long first = Math.max(state.keptRevision(), state.jumps().readableFrom(revision));
             if (tooOld.isPresent()) caller.refused(GrpcErrors.invalid(tooOld.get()));
             else if (revision == 0 || state.loading().isPresent()) return true;
             else if (revision > state.revision())
@@ -141,7 +191,7 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
 
     private Optional<String> whyTooOld() {
         int needed = ClusterVersion.WITH_TENANTS;
-        return clusterVersion.getAsInt() < needed
+        return first.clusterVersion() < needed
                 ? Optional.of(ClusterVersion.neededFor("copying a keyspace", needed))
                 : Optional.empty();
     }
@@ -163,7 +213,7 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
         group.names().resolve(request.getContext().getKeyspace(), responses, submit);
     }
 
-    private static LoadStep step(LoadRequest request) {
+    private LoadStep step(LoadRequest request) {
         return switch (request.getStepCase()) {
             case BEGIN -> new LoadStep.Begin();
             case KEYS ->
@@ -172,9 +222,7 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
             case EVENTS ->
                     new LoadStep.Events(
                             fitting(request.getEvents().getEventsList(), LoadingService::event));
-            case LEASES ->
-                    new LoadStep.Leases(
-                            fitting(request.getLeases().getLeasesList(), LoadingService::lease));
+            case LEASES -> leases(request.getLeases());
             case FINISH -> new LoadStep.Finish(request.getFinish().getRevision());
             case STEP_NOT_SET -> throw GrpcErrors.invalid("the request has no step");
         };
@@ -221,8 +269,15 @@ record LoadingService(GroupContext group, IntSupplier clusterVersion)
                 kv.getLease());
     }
 
-    private static LoadStep.SavedLease lease(SavedLease lease) {
-        return new LoadStep.SavedLease(lease.getId(), Requests.nanos(lease.getTtlMs()));
+    private LoadStep leases(LoadRequest.Leases step) {
+        var owners = new SavedLeases(accounts());
+        Function<SavedLease, LoadStep.SavedLease> convert =
+                savesWhole()
+                        ? its -> owners.fromWire(its, step.getDefaultUser())
+                        : its ->
+                                new LoadStep.SavedLease(
+                                        its.getId(), Requests.nanos(its.getTtlMs()));
+        return new LoadStep.Leases(fitting(step.getLeasesList(), convert));
     }
 
     private LoadResponse loaded(Outcome outcome, ReplicaPosition position) {

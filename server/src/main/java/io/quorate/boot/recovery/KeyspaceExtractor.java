@@ -5,6 +5,7 @@ import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.call.KeyspaceDump;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -80,16 +81,19 @@ public final class KeyspaceExtractor {
 
     private Path extract() throws IOException, StartupException {
         Directory directory;
+        Accounts accounts;
         try (StateDirectories states = open("first")) {
             backup.installPart(states, backup.first());
             var first = new KeyValueMachine(states.live(), 0);
-            if (first.directory().named(name).isEmpty()) return write(first);
+            if (first.directory().named(name).isEmpty()) return write(first, first.accounts());
+            accounts = first.accounts();
             directory = first.directory();
         }
         remove(scratch.resolve("first"));
         try (StateDirectories states = open("own")) {
             backup.installPart(states, partOf(directory));
-            return write(new KeyValueMachine(states.live(), 0));
+            var own = new KeyValueMachine(states.live(), 0);
+            return write(own, accounts.orNewer(own.accounts()));
         }
     }
 
@@ -130,7 +134,8 @@ public final class KeyspaceExtractor {
         return new StartupException("the backup has no keyspace '" + name + "'");
     }
 
-    private Path write(KeyValueMachine state) throws IOException, StartupException {
+    private Path write(KeyValueMachine state, Accounts accounts)
+            throws IOException, StartupException {
         Keyspace keyspace = state.keyspaces().named(name).orElseThrow(this::missing);
         if (state.loading().isPresent())
             throw new StartupException(
@@ -140,7 +145,7 @@ public final class KeyspaceExtractor {
         Path file = Files.createTempFile(scratch, "keyspace", "");
         try (KeyValueView view = state.view();
                 var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            KeyspaceDump.save(view, keyspace, Channels.newOutputStream(channel));
+            KeyspaceDump.save(view, keyspace, accounts, Channels.newOutputStream(channel));
             channel.force(true);
         }
         return file;

@@ -12,6 +12,9 @@ public record Owner(long user, boolean isRoot) {
     /** Sees all users' leases and clients. Used internally, and while authentication is off. */
     public static final Owner ANYONE = new Owner(0, true);
 
+    /** A number that no user has. Only root sees what it owns. */
+    public static final long NOBODY = (1L << 58) - 1;
+
     /**
      * The identity under which a caller owns leases. {@code privileges} is empty if the caller's
      * credential was revoked.

@@ -93,6 +93,9 @@ public final class ClusterVersion {
     /** The version since which each history of a cluster has a random id. */
     public static final int WITH_HISTORY_IDS = 10;
 
+    /** The version since which a save holds its history, and a load keeps the leases' owners. */
+    public static final int WITH_WHOLE_SAVES = 10;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_SAFE_RECOVERY;
 

@@ -215,6 +215,12 @@ public sealed interface Command {
      */
     record Load(int keyspace, String source, long base, LoadStep step) implements Command {}
 
+    /**
+     * Begins, renews or ends a hold that keeps a save's revision from being purged. Since {@link
+     * ClusterVersion#WITH_WHOLE_SAVES}.
+     */
+    record HoldHistory(int keyspace, long id, boolean isRelease) implements Command {}
+
     /** Creates a keyspace, with a name that {@link Keyspaces#whyInvalidName} accepts. */
     record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
             implements Command {}

@@ -69,6 +69,7 @@ public final class CommandCodec {
     private static final int CREATE_PARTITIONED_KEYSPACE = 54;
     private static final int SET_HISTORY_ID = 61;
     private static final int RECORD_REVISION = 62;
+    private static final int HOLD_HISTORY = 63;
 
     private static final int NO_FLAGS = 0;
 
@@ -136,6 +137,8 @@ public final class CommandCodec {
             case Command.SkipRevisions(long revision) -> head(to, SKIP_REVISIONS).varint(revision);
             case Command.RecordRevision(String keyspace, long revision) ->
                     head(to, RECORD_REVISION).text(keyspace).varint(revision);
+            case Command.HoldHistory(int keyspace, long id, boolean isRelease) ->
+                    head(to, HOLD_HISTORY).varint(keyspace).fixedLong(id).flag(isRelease);
             case Command.Load load -> LoadCodec.write(head(to, LOAD), load);
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS));
@@ -297,6 +300,8 @@ public final class CommandCodec {
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
             case SKIP_REVISIONS -> new Command.SkipRevisions(reader.varint());
             case LOAD -> LoadCodec.read(reader);
+            case HOLD_HISTORY ->
+                    new Command.HoldHistory(reader.intVarint(), reader.fixedLong(), reader.flag());
             case RECORD_REVISION ->
                     new Command.RecordRevision(
                             Keyspace.name(reader, reader.sized()), reader.varint());
@@ -423,6 +428,7 @@ public final class CommandCodec {
         if (kind < CLOCK) return OperationCodec.hasTtl(flags);
         if (needsUsers(command)) return kind == BY && (flags & TIMED) != 0;
         if (kind == LOAD) return true; // Its last step renews the leases.
+        if (kind == HOLD_HISTORY) return true;
         boolean isToARevision = kind == COMPACT && flags == NO_FLAGS;
         boolean isInternal =
                 kind == COMPARE_DIGESTS

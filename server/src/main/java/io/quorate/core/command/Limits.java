@@ -258,6 +258,7 @@ public final class Limits {
             case Command.LeaseTimeToLive query -> whyInvalidLease(query.lease());
             case Command.RevokeLease revoke -> whyInvalidLease(revoke.lease());
             case Command.Compact compact -> whyInvalidRevision(compact.revision());
+            case Command.HoldHistory _ -> Optional.empty();
             case Command.Load load -> LoadLimits.whyInvalid(load);
             case Command.CompactOlder _ -> Optional.of("clients cannot compact by age");
             case Command.SkipRevisions(long revision) ->

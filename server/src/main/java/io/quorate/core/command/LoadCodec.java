@@ -11,6 +11,7 @@ final class LoadCodec {
     private static final int EVENTS = 2;
     private static final int LEASES = 3;
     private static final int FINISH = 4;
+    private static final int LEASES_WITH_USERS = 5;
 
     private LoadCodec() {}
 
@@ -21,6 +22,9 @@ final class LoadCodec {
             case LoadStep.BaseKeys(var keys) -> OutcomeCodec.write(to.unsignedByte(KEYS), keys);
             case LoadStep.Events(var events) ->
                     to.unsignedByte(EVENTS).list(events, event -> write(to, event));
+            case LoadStep.Leases(var leases)
+                    when !leases.stream().allMatch(LoadStep.SavedLease::isPlain) ->
+                    to.unsignedByte(LEASES_WITH_USERS).list(leases, lease -> write(to, lease));
             case LoadStep.Leases(var leases) ->
                     to.unsignedByte(LEASES)
                             .list(leases, lease -> to.varint(lease.id()).varint(lease.ttlNanos()));
@@ -31,6 +35,10 @@ final class LoadCodec {
     private static void write(RowWriter to, LoadStep.Event event) {
         to.varint(event.revision()).varint(event.position()).sized(event.key());
         to.optional(event.value(), to::sized).varint(event.lease());
+    }
+
+    private static void write(RowWriter to, LoadStep.SavedLease lease) {
+        to.varint(lease.id()).varint(lease.ttlNanos()).varint(lease.user()).flag(lease.isOfKey());
     }
 
     static Command.Load read(RowReader from) {
@@ -46,9 +54,14 @@ final class LoadCodec {
             case LEASES ->
                     new LoadStep.Leases(
                             from.list(() -> new LoadStep.SavedLease(from.varint(), from.varint())));
+            case LEASES_WITH_USERS -> new LoadStep.Leases(from.list(() -> lease(from)));
             case FINISH -> new LoadStep.Finish(from.varint());
             default -> throw from.malformed("has the unknown step " + step);
         };
+    }
+
+    private static LoadStep.SavedLease lease(RowReader from) {
+        return new LoadStep.SavedLease(from.varint(), from.varint(), from.varint(), from.flag());
     }
 
     private static LoadStep.Event event(RowReader from) {

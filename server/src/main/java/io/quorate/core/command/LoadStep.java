@@ -28,5 +28,20 @@ public sealed interface LoadStep {
     /** A change of a key, at a position in its revision. Without a value it is a delete. */
     record Event(long revision, int position, Bytes key, Optional<Bytes> value, long lease) {}
 
-    record SavedLease(long id, long ttlNanos) {}
+    /**
+     * A lease. It has a user or is a key's only since {@link ClusterVersion#WITH_WHOLE_SAVES}.
+     *
+     * @param user the number of its owner; 0 if everybody may use it
+     * @param isOfKey whether it is the time to live of a key
+     */
+    record SavedLease(long id, long ttlNanos, long user, boolean isOfKey) {
+
+        public SavedLease(long id, long ttlNanos) {
+            this(id, ttlNanos, 0, false);
+        }
+
+        boolean isPlain() {
+            return user == 0 && !isOfKey;
+        }
+    }
 }

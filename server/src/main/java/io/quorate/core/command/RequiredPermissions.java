@@ -32,6 +32,7 @@ public final class RequiredPermissions {
             case Command.BulkDelete delete -> covers(Right.WRITE, delete.keys(), of);
             case Command.Once once -> areMet(CommandCodec.decodeWrite(once.change()), of);
             case Command.SkipRevisions _ -> of.has(Right.WRITE);
+            case Command.HoldHistory hold -> mayDump(hold.keyspace(), of);
             case Command.Load load -> mayLoad(load.keyspace(), of);
             case Command.RegisterClient _, Command.KeepAliveClient _, Command.UnregisterClient _ ->
                     isSignedIn(of);
@@ -85,6 +86,7 @@ public final class RequiredPermissions {
                     Command.BulkDelete _,
                     Command.SkipRevisions _,
                     Command.Load _,
+                    Command.HoldHistory _,
                     Command.Once _,
                     Command.RegisterClient _,
                     Command.KeepAliveClient _,

@@ -47,6 +47,7 @@ import io.quorate.core.state.table.CompactionTable;
 import io.quorate.core.state.table.CorruptionCheckTable;
 import io.quorate.core.state.table.DeadlineQueue;
 import io.quorate.core.state.table.DirectoryTable;
+import io.quorate.core.state.table.HistoryHoldTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LastPromotion;
@@ -110,6 +111,7 @@ public final class KeyValueMachine {
     private LogTimeTable time;
     private MembersTable members;
     private CompactionTable history;
+    private HistoryHoldTable holds;
     private RevisionJumps jumps;
     private boolean hasSkipped;
     private IncrementalDigest digest;
@@ -179,6 +181,7 @@ public final class KeyValueMachine {
                         version,
                         id -> !isOfFirstGroup() && id != Keyspaces.DEFAULT && keyspaces.isLive(id));
         this.load = new LoadTable(store, digest);
+        this.holds = new HistoryHoldTable(store, digest);
         this.tables =
                 List.of(
                         pending,
@@ -187,6 +190,7 @@ public final class KeyValueMachine {
                         clients,
                         leases,
                         history,
+                        holds,
                         keyspaces,
                         directory,
                         marks,
@@ -388,13 +392,21 @@ public final class KeyValueMachine {
     }
 
     /**
-     * The replicated clock's time at which the next lease or client registration expires; empty if
-     * there is none. Returns 0, meaning "now", while a deleted keyspace still has rows to remove.
+     * The replicated clock's time at which the next lease, hold or client registration expires;
+     * empty if there is none. Returns 0, meaning "now", while a deleted keyspace still has rows to
+     * remove.
      */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
         if (load.isLoading()) return clients.nextDeadline();
-        return DeadlineQueue.earlier(clients.nextDeadline(), leases.nextDeadline());
+        return DeadlineQueue.earlier(
+                holds.nextDeadline(),
+                DeadlineQueue.earlier(clients.nextDeadline(), leases.nextDeadline()));
+    }
+
+    /** Whether the time to live of any key is running out. */
+    public boolean hasRunningTimesToLive() {
+        return leases.hasTimesToLive() && !load.isLoading();
     }
 
     /** How far the load of the group's keyspace is; empty unless the keyspace is loading. */
@@ -599,7 +611,12 @@ public final class KeyValueMachine {
             case Command.CompactOlder older ->
                     keyspaces.history().after(history.compact(older, now, pending.revision()));
             case Command.SkipRevisions(long revision) -> skipTo(revision);
-            case Command.Load step -> loader.apply(step, now, batch);
+            case Command.Load step -> {
+                Outcome outcome = loader.apply(step, now, batch);
+                if (load.isLoading()) holds.endAll();
+                yield outcome;
+            }
+            case Command.HoldHistory hold -> holds.apply(hold, pending.revision(), now);
             case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.SetHistoryId set -> lineage.setId(set, pending.revision());
             case Command.KeepState keep -> comparison.keep(keep, batch);
@@ -656,6 +673,7 @@ public final class KeyValueMachine {
                     Command.RevokeLease _,
                     Command.Compact _,
                     Command.CompactOlder _,
+                    Command.HoldHistory _,
                     Command.SkipRevisions _ ->
                     true;
             case Command _ -> false;
@@ -701,6 +719,7 @@ public final class KeyValueMachine {
     private Outcome advanceTime(long nanos, ApplyRules rules) {
         time.advanceTo(nanos);
         clients.expire(time.now(), rules);
+        holds.expire(time.now());
         if (!load.isLoading()) executor.expireLeases(time.now(), rules, batch);
         keyspaces.nextDeleted().ifPresent(keyspace -> executor.removeRows(keyspace, rules, batch));
         return NOTHING;
@@ -739,6 +758,11 @@ public final class KeyValueMachine {
     /** The first revision that can be read; 0 if history was never compacted. */
     public long compactedRevision() {
         return history.revision();
+    }
+
+    /** The first revision whose rows must stay: the compacted one, or a lower one that is held. */
+    public long keptRevision() {
+        return holds.lowest(history.revision());
     }
 
     /** The ranges of revision numbers that were skipped, for example at a restore or failover. */
@@ -818,6 +842,7 @@ public final class KeyValueMachine {
         @Override
         public void addedToHistory(EntryChanges.Change change) {
             keyspaces.addedToHistory(change);
+            holds.count(KeyspaceTable.historyBytes(change));
         }
 
         @Override

@@ -53,7 +53,9 @@ public final class HistoryPurger implements Timed {
         isReading = true;
         isPageStale = false;
         notBeforeNanos = nowNanos + limits.pageNanos();
-        reads.accept(new PurgePageRequest(state.view(), next, limits.pageRows()));
+        reads.accept(
+                new PurgePageRequest(
+                        state.view().backTo(state.keptRevision()), next, limits.pageRows()));
     }
 
     @Override
@@ -63,7 +65,7 @@ public final class HistoryPurger implements Timed {
     }
 
     private boolean hasWork() {
-        return !isReading && removed < state.compactedRevision();
+        return !isReading && removed < state.keptRevision();
     }
 
     /** Deletes a page of old rows, unless a snapshot was installed after the page was read. */

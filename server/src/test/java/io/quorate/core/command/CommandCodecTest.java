@@ -121,6 +121,8 @@ class CommandCodecTest {
                     new Command.RecordRevision("shop", 302),
                     new Command.Terminate(
                             new GroupId(3), new Termination(1, new TreeSet<>(List.of(7L))), true),
+                    new Command.HoldHistory(2, -7, true),
+                    load(new LoadStep.Leases(List.of(new LoadStep.SavedLease(7, 1, 3, true)))),
                     load(new LoadStep.Begin()),
                     load(
                             new LoadStep.BaseKeys(
@@ -316,7 +318,8 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && (at == 1 ? b <= 52 || b == 56 || b == 62 : b <= 31))
+                    } else if (at > 0
+                            && (at == 1 ? b <= 52 || b == 56 || b == 62 || b == 63 : b <= 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }

@@ -41,6 +41,7 @@ import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.table.LeaseRows;
 import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.state.txn.PartState;
 
@@ -104,6 +105,24 @@ class KeyspaceLoaderTest {
 
     private long leaseOf(String key) {
         return state.get(group.keyspace, Bytes.utf8(key)).orElseThrow().lease();
+    }
+
+    @Test
+    void aLoadedLeaseKeepsItsOwnerAndATimeToLiveIsSavedWithWhatIsLeft() {
+        var held = new SavedLease(7, TTL, 3, false);
+        load(BEGIN);
+        load(keys(key("k", 1, WIDE)));
+        load(new LoadStep.Leases(List.of(held, new SavedLease(WIDE, TTL, 4, true))));
+        load(new LoadStep.Finish(BASE));
+        group.apply(new Command.ExpireLeases(TTL / 4));
+
+        assertEquals(List.of(7L), state.leases(new Owner(3, false)));
+        assertTrue(state.hasRunningTimesToLive());
+        try (KeyValueView view = state.view()) {
+            assertEquals(
+                    List.of(held, new SavedLease(WIDE, TTL - TTL / 4, 4, true)),
+                    LeaseRows.saved(view.store(), group.keyspace));
+        }
     }
 
     private static void assertUnfit(String why, Outcome outcome) {

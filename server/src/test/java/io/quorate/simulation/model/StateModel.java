@@ -239,6 +239,7 @@ public final class StateModel {
                     Command.DeleteKeyspace _,
                     Command.SkipRevisions _,
                     Command.Load _,
+                    Command.HoldHistory _,
                     Command.By _,
                     Command.ChangeAccounts _,
                     Command.SetRights _ ->

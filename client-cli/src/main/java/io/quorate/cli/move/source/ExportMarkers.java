@@ -1,13 +1,14 @@
 package io.quorate.cli.move.source;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Detects a truncated or edited export by its "begin" line and its "end" line, which has the number
@@ -21,18 +22,18 @@ public final class ExportMarkers {
     public static final String MORE_VALUES = "more_values";
 
     /** The fields of a "begin" line with the keyspace's number of partitions, and the only one. */
-public static final String PARTITIONS = "partitions";
+    public static final String PARTITIONS = "partitions";
 
-public static final String PARTITION = "partition";
+    public static final String PARTITION = "partition";
 
-private static final String ON_PURPOSE =
+    private static final String ON_PURPOSE =
             "; to import it as it is, remove the lines that have the field 'export'";
 
     /** A partitioned keyspace of which the dump has exports of single partitions. */
-private record Partitioned(String cluster, String name, long id, long partitions) {}
+    private record Partitioned(String cluster, String name, long id, long partitions) {}
 
-private final Map<Partitioned, SortedSet<Long>> partitionsHeld = new LinkedHashMap<>();
-private long exports;
+    private final Map<Partitioned, SortedSet<Long>> partitionsHeld = new LinkedHashMap<>();
+    private long exports;
     private long keys;
     private boolean isOpen;
 
@@ -45,7 +46,7 @@ private long exports;
                     throw line.error("this export needs a newer kvctl");
                 }
                 if (line.has(PARTITION)) notePartition(line);
-exports++;
+                exports++;
                 isOpen = true;
             }
             case "end" -> {
@@ -62,20 +63,33 @@ exports++;
     }
 
     private void notePartition(JsonFields line) throws JsonParseException {
-var keyspace = new Partitioned(line.text("cluster_id"), line.text("keyspace"), line.count("keyspace_id"), line.count(PARTITIONS));
-partitionsHeld.computeIfAbsent(keyspace, _ -> new TreeSet<>()).add(line.count(PARTITION));
-}
+        var keyspace =
+                new Partitioned(
+                        line.text("cluster_id"),
+                        line.text("keyspace"),
+                        line.count("keyspace_id"),
+                        line.count(PARTITIONS));
+        partitionsHeld.computeIfAbsent(keyspace, _ -> new TreeSet<>()).add(line.count(PARTITION));
+    }
 
-/** Names each keyspace of which the dump has only some partitions. */
-List<String> warnings() {
-List<String> warnings = new ArrayList<>();
-partitionsHeld.forEach((keyspace, held) -> {
-if (held.size() < keyspace.partitions) warnings.add("the dump has only the partitions %s of the %s of the keyspace %s: import the others too".formatted(held, keyspace.partitions, keyspace.name.replaceAll("\\p{Cc}", "?")));
-});
-return warnings;
-}
+    /** Names each keyspace of which the dump has only some partitions. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        partitionsHeld.forEach(
+                (keyspace, held) -> {
+                    if (held.size() < keyspace.partitions)
+                        warnings.add(
+                                ("the dump has only the partitions %s of the %s of the"
+                                                + " keyspace %s: import the others too")
+                                        .formatted(
+                                                held,
+                                                keyspace.partitions,
+                                                keyspace.name.replaceAll("\\p{Cc}", "?")));
+                });
+        return warnings;
+    }
 
-void countKey() {
+    void countKey() {
         keys++;
     }
 

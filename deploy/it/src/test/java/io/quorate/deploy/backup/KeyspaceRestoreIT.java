@@ -174,8 +174,9 @@ class KeyspaceRestoreIT {
             try {
                 var words = new ArrayList<>(List.of(restore));
                 words.addAll(List.of("--user", "root", "--password-file", password.toString()));
-                cluster.kvctl(0, words.toArray(String[]::new));
+                assertPrints(0, "grants are not restored", words.toArray(String[]::new));
                 assertEquals(Map.of("ada", "owned"), root.users().details().homes());
+                onlyACopyOfItsHomeMovesAnOwner(root, password);
 
                 cluster.kvctl(
                         0,
@@ -202,6 +203,42 @@ class KeyspaceRestoreIT {
                 root.users().delete("ada");
                 root.auth().disable();
             }
+        }
+    }
+
+    private static void onlyACopyOfItsHomeMovesAnOwner(KvClient root, Path password) {
+        String asRoot = " --owner ada --user root --password-file " + password;
+        String atHome = "ada is at home in the keyspace owned";
+        assertPrints(1, atHome, ("keyspace create events --group new" + asRoot).split(" "));
+        assertPrints(1, atHome, ("keyspace restore " + SHOP + " --as events" + asRoot).split(" "));
+        Path file = FILES.resolve("owned.qs");
+        long lease;
+        try (KvClient ada = signedIn("ada", password)) {
+            lease = ada.keyspace("owned").leases().grant(HOUR).lease();
+        }
+        assertPrints(
+                0,
+                "saved",
+                ("keyspace save owned " + file + asRoot.replace(" --owner ada", "")).split(" "));
+
+        assertPrints(
+                0,
+                "no longer owned",
+                ("keyspace restore " + file + " --as moved" + asRoot).split(" "));
+
+        root.users().setHome("ada", "owned");
+        root.users().setHome("bob", "moved");
+        root.users().setPassword("bob", "a-long-password");
+        try (KvClient bob = signedIn("bob", password)) {
+            assertEquals(HOUR, bob.keyspace("moved").leases().keep(keyless).ttl());
+            assertEquals(
+                    Reason.LEASE_NOT_FOUND,
+                    assertThrows(
+                                    NotDoneException.class,
+                                    () -> bob.keyspace("moved").leases().keep(lease))
+                            .reason());
+        } finally {
+            root.users().delete("bob");
         }
     }
 

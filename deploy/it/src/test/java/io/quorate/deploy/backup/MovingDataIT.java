@@ -149,15 +149,17 @@ class MovingDataIT {
             kvctl(0, "export --resume " + file, "");
             assertEquals(whole, Files.readString(file));
         }
-Files.delete(file);
-String begun = whole.substring(0, whole.indexOf("k2"));
-for (String other : List.of(begun.replace("\"epoch\":0", "\"epoch\":1"), begun.replace("old", "odd"))) {
-Files.writeString(Path.of(file + ".part"), other);
-assertHas("is not an export of", kvctl(1, "export --resume " + file, "").err());
-}
-// Releases before 0.5.0 wrote no history.
-Files.writeString(Path.of(file + ".part"), begun.replaceFirst("\"epoch\".*?(?=\"keyspace\")", ""));
-assertHas("exported 3 keys", kvctl(0, "export --resume " + file, "").text());
+        Files.delete(file);
+        String begun = whole.substring(0, whole.indexOf("k2"));
+        for (String other :
+                List.of(begun.replace("\"epoch\":0", "\"epoch\":1"), begun.replace("old", "odd"))) {
+            Files.writeString(Path.of(file + ".part"), other);
+            assertHas("is not an export of", kvctl(1, "export --resume " + file, "").err());
+        }
+        // Releases before 0.5.0 wrote no history.
+        Files.writeString(
+                Path.of(file + ".part"), begun.replaceFirst("\"epoch\".*?(?=\"keyspace\")", ""));
+        assertHas("exported 3 keys", kvctl(0, "export --resume " + file, "").text());
     }
 
     @Test

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
+import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -180,6 +181,7 @@ class TenantsIT {
 
         theQuotaRaisesAnAlarm(shop);
         aWatchResumesAfterAMove(shop);
+        savesOutliveACompactionAndAMove();
         healthIsThatOfTheOwnGroup();
     }
 
@@ -235,6 +237,46 @@ class TenantsIT {
                         .build());
         assertEquals(written, resumed.read().getHeader().getRevision());
         resumed.cancel("the test has its events", null);
+    }
+
+    /** The keys are more than the connection buffers, so the member waits for the reader. */
+    private void savesOutliveACompactionAndAMove() throws Exception {
+        kvctl(0, "keyspace alter shop --max-bytes 0");
+        KvClient shop = root.keyspace("shop");
+        for (int i = 0; i < 24; i++)
+            shop.put(Bytes.utf8("large" + i), Bytes.wrap(new byte[1 << 20]));
+        String holder = holder();
+        var snapshot = opened(new EtcdClient(ports.get(holder))).snapshot();
+        var ofEtcd = ByteString.newOutput();
+        snapshot.read().getBlob().writeTo(ofEtcd);
+        var ofClient =
+                new ByteArrayOutputStream() {
+                    @Override
+                    public synchronized void write(byte[] bytes, int from, int length) {
+                        if (size() == 0) {
+                            shop.delete(Bytes.utf8("large8"));
+                            shop.put(Bytes.utf8("large9"), Bytes.EMPTY);
+                            shop.history()
+                                    .compact(
+                                            shop.put(Bytes.utf8("later"), Bytes.EMPTY)
+                                                    .header()
+                                                    .revision());
+                            kvctl(
+                                    0,
+                                    "group move --wait shop "
+                                            + holder
+                                            + " "
+                                            + others().getFirst().id());
+                        }
+                        super.write(bytes, from, length);
+                    }
+                };
+
+        long keys = root.keyspaces().save("shop", ofClient).keys();
+        while (snapshot.hasNext()) snapshot.read().getBlob().writeTo(ofEtcd);
+
+        assertTrue(keys > 24);
+        assertEquals(ByteString.copyFrom(ofClient.toByteArray()), ofEtcd.toByteString());
     }
 
     private void healthIsThatOfTheOwnGroup() throws Exception {

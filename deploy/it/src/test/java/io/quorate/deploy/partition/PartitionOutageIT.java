@@ -1,7 +1,5 @@
 package io.quorate.deploy.partition;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static io.quorate.client.Bytes.utf8;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,7 +28,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -99,16 +99,16 @@ class PartitionOutageIT {
     }
 
     @Test
-void anExportOfOnePartitionDoesNotPassForTheKeyspace(@TempDir Path directory) {
-Path file = directory.resolve("one.jsonl");
-kvctl("export --keyspace split --partition 1 " + file).expect(0);
+    void anExportOfOnePartitionDoesNotPassForTheKeyspace(@TempDir Path directory) {
+        Path file = directory.resolve("one.jsonl");
+        kvctl("export --keyspace split --partition 1 " + file).expect(0);
 
-String warning = kvctl("import --dry-run " + file).expect(0).err();
+        String warning = kvctl("import --dry-run " + file).expect(0).err();
 
-assertTrue(warning.contains("only the partitions [1] of"), warning);
-}
+        assertTrue(warning.contains("only the partitions [1] of"), warning);
+    }
 
-@Test
+    @Test
     @Order(Integer.MAX_VALUE)
     void anInterruptedDeletionEndsWithoutItsClient() {
         Eventually.holds(

@@ -43,6 +43,15 @@ public record KeyValueView(
         return new DigestScan(store);
     }
 
+    /**
+     * This view, reaching back to a revision whose rows are held, even if it is compacted. Closing
+     * either view closes both.
+     */
+    public KeyValueView backTo(long held) {
+        return new KeyValueView(
+                store, applied, revision, Math.min(held, compactedRevision), digest, counts);
+    }
+
     /** The live version of a key. */
     public Optional<Version> get(int keyspace, Bytes key) {
         return store.get(ColumnFamily.LATEST, RowLayout.latest(keyspace, key))

@@ -54,6 +54,7 @@ import java.util.TreeMap;
  *   <li>{@code 'g' 'f'}: the revision at which a group began, if not 0 ({@code InitialState})
  *   <li>{@code 'g' 'h'}: the size of a history that has a limit ({@code HistoryUsageTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
+ *   <li>{@code 'g' 'k'}: the revisions that saves hold ({@code HistoryHoldTable})
  *   <li>{@code 'g' 'l'}: the last load of the group's keyspace ({@code LoadTable})
  *   <li>{@code 'g' 'm'}: the high-water marks of revisions ({@code RevisionMarkTable})
  *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})

@@ -304,11 +304,16 @@ public final class KeyspaceTable implements StateTable {
 
     /** Counts a change toward its keyspace's limit on history. */
     public void addedToHistory(EntryChanges.Change change) {
-        long bytes =
-                (long) RowLayout.keyBytes(change.row())
-                        + change.live().map(VersionRow::valueBytes).orElse(0);
         addedToHistory(
-                RowLayout.keyspace(change.row()), change.id().revision(), new Usage(1, bytes));
+                RowLayout.keyspace(change.row()),
+                change.id().revision(),
+                new Usage(1, historyBytes(change)));
+    }
+
+    /** The size of a change's key, and of the value that it supersedes. */
+    public static long historyBytes(EntryChanges.Change change) {
+        return (long) RowLayout.keyBytes(change.row())
+                + change.live().map(VersionRow::valueBytes).orElse(0);
     }
 
     /**

@@ -15,11 +15,19 @@ import io.quorate.core.store.Varints;
  * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
  *     ended and its remaining keys are due for removal now
  * @param user the owner's id; 0 if there is no owner, in which case the stored row omits this field
- * @param isLoadedHigh whether a load brought this lease with an id that would otherwise make it a
- *     key's own. Only then does the stored row have this field
+ * @param load what a load has said of a lease with an id that would otherwise make it a key's own
  */
-record LeaseRecord(long ttlNanos, long deadline, long user, boolean isLoadedHigh)
+record LeaseRecord(long ttlNanos, long deadline, long user, Load load)
         implements ExpiringTable.Row {
+
+    /** The stored row has one flag for {@code ORDINARY}, and two for {@code TIME_TO_LIVE}. */
+    enum Load {
+        /** The lease was granted here, or has a low id. */
+        NONE,
+        ORDINARY,
+        /** It works as an ordinary lease, but a save keeps only the time that is left. */
+        TIME_TO_LIVE
+    }
 
     /**
      * The deadline value that marks a lease as ended. Such a lease is due for removal at once, and
@@ -28,26 +36,31 @@ record LeaseRecord(long ttlNanos, long deadline, long user, boolean isLoadedHigh
     static final long ENDED = 0;
 
     static LeaseRecord granted(long ttlNanos, long now, Owner owner) {
-        return new LeaseRecord(ttlNanos, deadline(now, ttlNanos), owner.user(), false);
+        return new LeaseRecord(ttlNanos, deadline(now, ttlNanos), owner.user(), Load.NONE);
     }
 
     static LeaseRecord loaded(LoadStep.SavedLease saved, long now) {
+        Load load = saved.isOfKey() ? Load.TIME_TO_LIVE : Load.ORDINARY;
         return new LeaseRecord(
                 saved.ttlNanos(),
                 deadline(now, saved.ttlNanos()),
-                0,
-                saved.id() >= LeaseTable.TTL_LEASE_ID_MIN);
+                saved.user(),
+                saved.id() >= LeaseTable.TTL_LEASE_ID_MIN ? load : Load.NONE);
     }
 
     /** Whether this lease, which has this id, is the one behind a key's time to live. */
     boolean isOfKey(long id) {
-        return id >= LeaseTable.TTL_LEASE_ID_MIN && !isLoadedHigh;
+        return id >= LeaseTable.TTL_LEASE_ID_MIN && load == Load.NONE;
+    }
+
+    /** Whether this lease is a key's time to live, here or where it was saved. */
+    boolean isTimeToLive(long id) {
+        return isOfKey(id) || load == Load.TIME_TO_LIVE;
     }
 
     /** The renewed lease. Its deadline never moves earlier. */
     LeaseRecord renewed(long now) {
-        return new LeaseRecord(
-                ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user, isLoadedHigh);
+        return new LeaseRecord(ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user, load);
     }
 
     /**
@@ -59,11 +72,11 @@ record LeaseRecord(long ttlNanos, long deadline, long user, boolean isLoadedHigh
     }
 
     LeaseRecord ended() {
-        return new LeaseRecord(ttlNanos, ENDED, user, isLoadedHigh);
+        return new LeaseRecord(ttlNanos, ENDED, user, load);
     }
 
     LeaseRecord endedUntil(long retryNanos) {
-        return new LeaseRecord(0, retryNanos, user, isLoadedHigh);
+        return new LeaseRecord(0, retryNanos, user, load);
     }
 
     boolean isLive() {
@@ -73,8 +86,11 @@ record LeaseRecord(long ttlNanos, long deadline, long user, boolean isLoadedHigh
     @Override
     public Bytes encode() {
         var to = new RowWriter(3 * Varints.BYTES_MAX).varint(ttlNanos).varint(deadline);
-        if (isLoadedHigh) return to.varint(user).flag(true).done();
-        return (user == 0 ? to : to.varint(user)).done();
+        return switch (load) {
+            case NONE -> (user == 0 ? to : to.varint(user)).done();
+            case ORDINARY -> to.varint(user).flag(true).done();
+            case TIME_TO_LIVE -> to.varint(user).flag(true).flag(true).done();
+        };
     }
 
     static LeaseRecord decode(Bytes row) {
@@ -84,8 +100,13 @@ record LeaseRecord(long ttlNanos, long deadline, long user, boolean isLoadedHigh
                         from.varint(),
                         from.varint(),
                         from.isAtEnd() ? 0 : from.varint(),
-                        !from.isAtEnd() && from.flag());
+                        load(from));
         from.end();
         return lease;
+    }
+
+    private static Load load(RowReader from) {
+        if (from.isAtEnd() || !from.flag()) return Load.NONE;
+        return !from.isAtEnd() && from.flag() ? Load.TIME_TO_LIVE : Load.ORDINARY;
     }
 }

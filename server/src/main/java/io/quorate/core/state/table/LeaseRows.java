@@ -88,8 +88,9 @@ public final class LeaseRows {
                 long id = ExpiringTable.id(rows.key());
                 LeaseRecord lease = LeaseRecord.decode(rows.value());
                 if (!lease.isLive() || (isShared && !hasKeyIn(keyspace, id, keys))) continue;
-                long nanos = lease.isOfKey(id) ? lease.deadline() - now : lease.ttlNanos();
-                saved.add(new LoadStep.SavedLease(id, Math.max(1, nanos)));
+                boolean isOfKey = lease.isTimeToLive(id);
+                long nanos = isOfKey ? lease.deadline() - now : lease.ttlNanos();
+                saved.add(new LoadStep.SavedLease(id, Math.max(1, nanos), lease.user(), isOfKey));
             }
         }
         return saved;

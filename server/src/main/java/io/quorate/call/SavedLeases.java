@@ -1,0 +1,64 @@
+package io.quorate.call;
+
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Owner;
+import io.quorate.core.access.User;
+import io.quorate.core.command.LoadStep;
+import io.quorate.v1.SavedLease;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Translates saved leases. They name their owners, because a user's number means somebody else in
+ * another cluster. Only an external user's number is the same everywhere.
+ */
+public final class SavedLeases {
+
+    /** Stands for an owner that was deleted. No user can have this name. */
+    private static final String DELETED_USER = "(deleted)";
+
+    private final Accounts accounts;
+    private final Map<String, Long> numbers = new HashMap<>();
+
+    public SavedLeases(Accounts accounts) {
+        this.accounts = accounts;
+        accounts.users().forEach((number, user) -> numbers.put(user.name(), number));
+        numbers.put(User.ANONYMOUS, Caller.ANONYMOUS.user());
+    }
+
+    SavedLease toWire(LoadStep.SavedLease lease) {
+        var saved =
+                SavedLease.newBuilder()
+                        .setId(lease.id())
+                        .setTtlMs(Math.ceilDiv(lease.ttlNanos(), 1_000_000))
+                        .setOfKey(lease.isOfKey());
+        if (Caller.isExternal(lease.user())) return saved.setExternalUser(lease.user()).build();
+        if (lease.user() == Caller.ANONYMOUS.user()) return saved.setUser(User.ANONYMOUS).build();
+        User user = accounts.users().get(lease.user());
+        return saved.setUser(user == null ? DELETED_USER : user.name()).build();
+    }
+
+    /**
+     * Throws a gRPC error if the lease is invalid.
+     *
+     * @param defaultUser gets the lease if that names no user of this cluster; may be empty
+     */
+    public LoadStep.SavedLease fromWire(SavedLease lease, String defaultUser) {
+        if (lease.hasExternalUser() && !Caller.isExternal(lease.getExternalUser()))
+            throw GrpcErrors.invalid("the number of an external user is from 2^58 to 2^63 - 1");
+        long user =
+                switch (lease.getOwnerCase()) {
+                    case USER ->
+                            numbers.getOrDefault(
+                                    lease.getUser(),
+                                    numbers.getOrDefault(defaultUser, Owner.NOBODY));
+                    case EXTERNAL_USER -> lease.getExternalUser();
+                    case OWNER_NOT_SET ->
+                            numbers.getOrDefault(defaultUser, Caller.ANONYMOUS.user());
+                };
+        return new LoadStep.SavedLease(
+                lease.getId(), Requests.nanos(lease.getTtlMs()), user, lease.getOfKey());
+    }
+}

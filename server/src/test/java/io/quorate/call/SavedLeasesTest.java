@@ -1,0 +1,70 @@
+package io.quorate.call;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.AccountEditor;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Owner;
+import io.quorate.core.command.LoadStep;
+import io.quorate.v1.SavedLease;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** A lease is saved in a cluster with the users ann and bob, and loaded in one with cy and ann. */
+final class SavedLeasesTest {
+
+    private static final SavedLeases SOURCE = withUsers("ann", "bob");
+    private static final SavedLeases TARGET = withUsers("cy", "ann");
+
+    private static SavedLeases withUsers(String... names) {
+        var editor = new AccountEditor(Accounts.NONE, _ -> true);
+        editor.apply(new AccountChange.Enable(""));
+        Accounts accounts = editor.result(1);
+        for (String name : names) {
+            editor = new AccountEditor(accounts, _ -> true);
+            editor.apply(new AccountChange.AddUser(name, "", List.of()));
+            accounts = editor.result(1);
+        }
+        return new SavedLeases(accounts);
+    }
+
+    private static long restored(long user, String defaultUser) {
+        SavedLease saved = SOURCE.toWire(new LoadStep.SavedLease(7, 1, user, false));
+        return TARGET.fromWire(saved, defaultUser).user();
+    }
+
+    @Test
+    void aLeaseFollowsItsOwnersNameAndNotItsNumber() {
+        assertEquals(3, restored(2, "cy"));
+        assertEquals(0, restored(0, "cy"));
+        long external = Caller.external(5, "eve", List.of()).user();
+        assertEquals(external, restored(external, "cy"));
+    }
+
+    @Test
+    void theLeaseOfAMissingUserIsTheDefaultUsersOrNobodys() {
+        for (long missing : List.of(3L, 99L)) {
+            assertEquals(2, restored(missing, "cy"));
+            assertEquals(Owner.NOBODY, restored(missing, ""));
+        }
+    }
+
+    @Test
+    void aLeaseOfAnEarlierReleaseIsTheDefaultUsersOrEverybodys() {
+        SavedLease old = SavedLease.newBuilder().setId(7).setTtlMs(1).build();
+        assertEquals(2, TARGET.fromWire(old, "cy").user());
+        assertEquals(0, TARGET.fromWire(old, "").user());
+    }
+
+    @Test
+    void aLocalUserCannotBeNamedByItsNumber() {
+        SavedLease odd = SavedLease.newBuilder().setId(7).setExternalUser(1).build();
+        assertThrows(StatusRuntimeException.class, () -> TARGET.fromWire(odd, ""));
+    }
+}
