@@ -71,7 +71,7 @@ final class Export {
         head =
                 new ExportHeader(
                         cluster,
-                        Optional.of(KeyspaceHistory.of(state)),
+                        Optional.of(KeyspaceHistory.of(client, state)),
                         keyspace,
                         state.keyspace().id(),
                         count,

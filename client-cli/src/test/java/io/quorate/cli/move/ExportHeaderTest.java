@@ -19,7 +19,7 @@ final class ExportHeaderTest {
     private static final ExportHeader WHOLE = ofFourPartitions(OptionalLong.empty());
 
     private static ExportHeader ofFourPartitions(OptionalLong only) {
-        var history = Optional.of(new KeyspaceHistory(0, 2));
+        var history = Optional.of(new KeyspaceHistory(0, 2, "a"));
         return new ExportHeader("c", history, "users", 2, 4, only, Bytes.EMPTY, 0);
     }
 

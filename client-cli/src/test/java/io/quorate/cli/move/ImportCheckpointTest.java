@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,7 +21,7 @@ final class ImportCheckpointTest {
 
     private ImportCheckpoint inEpoch(long epoch) {
         return new ImportCheckpoint(
-                directory.resolve("state"), "task", new KeyspaceHistory(epoch, 2));
+                directory.resolve("state"), "task", new KeyspaceHistory(epoch, 2, "a"));
     }
 
     @Test
@@ -38,9 +39,11 @@ final class ImportCheckpointTest {
     @Test
     void anImportDoesNotResumeInAKeyspaceThatHasBegunAgain() throws IOException {
         inEpoch(1).save(7, new ImportStats());
-        var emptied = new ImportCheckpoint(inEpoch(1).file(), "task", new KeyspaceHistory(1, 3));
-
-        assertThrows(MoveException.class, () -> emptied.restore(new ImportStats(), _ -> true));
+        
+for (var other : List.of(new KeyspaceHistory(1, 3, "a"), new KeyspaceHistory(1, 2, "b"))) {
+var checkpoint = new ImportCheckpoint(inEpoch(1).file(), "task", other);
+assertThrows(MoveException.class, () -> checkpoint.restore(new ImportStats(), _ -> true));
+}
     }
 
     @Test
