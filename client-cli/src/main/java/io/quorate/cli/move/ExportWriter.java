@@ -28,7 +28,7 @@ final class ExportWriter {
         KeyspaceHistory history = head.history().orElseThrow();
         json.writeNumberField(KeyspaceHistory.EPOCH, history.epoch());
         json.writeNumberField(KeyspaceHistory.GROUP, history.group());
-json.writeStringField(KeyspaceHistory.ID, history.id());
+        json.writeStringField(KeyspaceHistory.ID, history.id());
         json.writeStringField("keyspace", head.keyspace());
         json.writeNumberField("keyspace_id", head.keyspaceId());
         if (head.partitions() > 0)

@@ -99,7 +99,11 @@ final class Import {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();
         String task = task(checked, target.header().clusterId());
-        checkpoint = file.map(path -> new ImportCheckpoint(path, task, KeyspaceHistory.of(client, target)));
+        checkpoint =
+                file.map(
+                        path ->
+                                new ImportCheckpoint(
+                                        path, task, KeyspaceHistory.of(client, target)));
         if (checkpoint.isPresent()) {
             Predicate<Bytes> exists = key -> !client.siblings(key).values().isEmpty();
             revision = checkpoint.get().restore(stats, exists).orElse(revision);

@@ -76,7 +76,8 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
         try {
             var json = new Json().object().field("import", task);
             json.field(KeyspaceHistory.EPOCH, history.epoch())
-                    .field(KeyspaceHistory.GROUP, history.group()).field(KeyspaceHistory.ID, history.id());
+                    .field(KeyspaceHistory.GROUP, history.group())
+                    .field(KeyspaceHistory.ID, history.id());
             stats.write(json.field("revision", revision));
             Files.writeString(draft, json.end().toString(), StandardOpenOption.DSYNC);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

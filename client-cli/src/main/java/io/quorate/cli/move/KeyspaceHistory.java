@@ -1,15 +1,15 @@
 package io.quorate.cli.move;
 
-import java.util.HexFormat;
-import java.time.Duration;
-import io.quorate.client.RequestOptions;
-import io.quorate.client.KvException;
-import io.quorate.client.KvClient;
 import com.fasterxml.jackson.core.JsonParseException;
 
 import io.quorate.cli.move.source.JsonFields;
 import io.quorate.client.KeyspaceState;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.RequestOptions;
 
+import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -17,39 +17,51 @@ import java.util.Optional;
  *
  * @param epoch rises at each restore, promotion and recovery of the cluster
  * @param group changes when a quorum keyspace begins again empty
- * @param id that of the cluster's history, in hex, which tells a wiped cluster from the one before; empty if unknown
+ * @param id that of the cluster's history, in hex, which tells a wiped cluster from the one before;
+ *     empty if unknown
  */
 record KeyspaceHistory(long epoch, long group, String id) {
 
-/** An export goes on while group 1 is down, so it does not wait long for the id. */
-private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
+    /** An export goes on while group 1 is down, so it does not wait long for the id. */
+    private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
-static final String ID = "history_id";
+    static final String ID = "history_id";
 
     static final String EPOCH = "epoch";
     static final String GROUP = "group";
 
-    static KeyspaceHistory of(KvClient client, KeyspaceState state) { return new KeyspaceHistory(state.header().epoch(), state.keyspace().group(), idOf(client)); }
+    static KeyspaceHistory of(KvClient client, KeyspaceState state) {
+        return new KeyspaceHistory(state.header().epoch(), state.keyspace().group(), idOf(client));
+    }
 
-/** The id needs cluster version 10, and the right backup. */
-private static String idOf(KvClient client) {
-try {
-var all = client.with(RequestOptions.defaults().withTimeout(ID_TIMEOUT)).lineage().histories();
-return all.isEmpty() || all.getLast().id() == 0 ? "" : HexFormat.of().toHexDigits(all.getLast().id());
-} catch (KvException unknown) {
-return "";
-}
-}
+    /** The id needs cluster version 10, and the right backup. */
+    private static String idOf(KvClient client) {
+        try {
+            var all =
+                    client.with(RequestOptions.defaults().withTimeout(ID_TIMEOUT))
+                            .lineage()
+                            .histories();
+            return all.isEmpty() || all.getLast().id() == 0
+                    ? ""
+                    : HexFormat.of().toHexDigits(all.getLast().id());
+        } catch (KvException unknown) {
+            return "";
+        }
+    }
 
     /** Empty if a release before 0.5.0 wrote the fields. */
     static Optional<KeyspaceHistory> read(JsonFields fields) throws JsonParseException {
         return fields.has(GROUP)
-                ? Optional.of(new KeyspaceHistory(fields.count(EPOCH), fields.count(GROUP), fields.text(ID)))
+                ? Optional.of(
+                        new KeyspaceHistory(
+                                fields.count(EPOCH), fields.count(GROUP), fields.text(ID)))
                 : Optional.empty();
     }
 
     /** Whether the keyspace has lost nothing since it had the earlier history. */
     boolean continues(KeyspaceHistory earlier) {
-        return epoch == earlier.epoch && group == earlier.group && (id.isEmpty() || earlier.id.isEmpty() || id.equals(earlier.id));
+        return epoch == earlier.epoch
+                && group == earlier.group
+                && (id.isEmpty() || earlier.id.isEmpty() || id.equals(earlier.id));
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.cli.move;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
 
 final class ImportCheckpointTest {
@@ -39,11 +39,12 @@ final class ImportCheckpointTest {
     @Test
     void anImportDoesNotResumeInAKeyspaceThatHasBegunAgain() throws IOException {
         inEpoch(1).save(7, new ImportStats());
-        
-for (var other : List.of(new KeyspaceHistory(1, 3, "a"), new KeyspaceHistory(1, 2, "b"))) {
-var checkpoint = new ImportCheckpoint(inEpoch(1).file(), "task", other);
-assertThrows(MoveException.class, () -> checkpoint.restore(new ImportStats(), _ -> true));
-}
+
+        for (var other : List.of(new KeyspaceHistory(1, 3, "a"), new KeyspaceHistory(1, 2, "b"))) {
+            var checkpoint = new ImportCheckpoint(inEpoch(1).file(), "task", other);
+            assertThrows(
+                    MoveException.class, () -> checkpoint.restore(new ImportStats(), _ -> true));
+        }
     }
 
     @Test
