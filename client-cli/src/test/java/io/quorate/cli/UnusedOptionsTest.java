@@ -70,6 +70,7 @@ final class UnusedOptionsTest {
         example("keyspace rebalance", "");
         example("transactions list", "");
         example("standby status", "");
+        example("standby losses", "");
         example("standby switchover", "west");
         example("standby promote", "west");
         example("placement pause", "");

@@ -90,6 +90,7 @@ public final class Replica implements GroupReplica {
     private final DeferredSends deferredSends = new DeferredSends();
     private final List<Timed> timed;
 
+    private final LogPageReader logPages = new LogPageReader(this::execute);
     private final DurableCommit durableCommit;
     private SiteStatus site;
     private Members connected;
@@ -300,6 +301,11 @@ public final class Replica implements GroupReplica {
     }
 
     @Override
+    public List<Entry> pollLog(long from, long to) {
+        return logPages.poll(from, to);
+    }
+
+    @Override
     public int requestsInFlight() {
         return writes.size() + reads.size() + changes.size();
     }
@@ -418,6 +424,8 @@ public final class Replica implements GroupReplica {
                 deferredSends.durable(persisted.ticket(), this::send);
                 step(new Input.Persisted(persisted.ticket()));
             }
+            case ReplicaInput.Fetched page when page.ticket() == LogPageReader.TICKET ->
+                    logPages.fetched(page.entries());
             case ReplicaInput.Fetched fetched ->
                     step(new Input.Fetched(fetched.ticket(), fetched.entries()));
             case ReplicaInput.JournalSpace space -> {

@@ -127,7 +127,11 @@ final class ClusterRun {
         if (world.swarm().hasGroups()) beginGroups();
         if (plan.hasUsers()) new UserWorkload(groups, cluster, healer).begin();
         txns.ifPresent(this::beginTxns);
-        Optional<PromotionPhase> promotion = plan.standby().flatMap(this::beginSites);
+        Optional<PromotionPhase> promotion =
+                plan.placement()
+                        .filter(PlacementPlan::endsWithRecovery)
+                        .map(_ -> new PromotionPhase(groups, cluster, healer, txns))
+                        .or(() -> plan.standby().flatMap(this::beginSites));
         new Nemesis(world, cluster, healer, this::begun).begin();
         new SuspendFaults(
                         world, cluster, healer, groups.first().responseCheck(), plan.suspensions())

@@ -81,6 +81,11 @@ final class NightlyCampaign {
                 Situation.ofPlacementInSites());
     }
 
+    @Test
+    void recoveries() throws IOException {
+        run("recoveries", from(RunPlan.RECOVERY_SEEDS_FROM), Situation.ofRecoveries());
+    }
+
     private static Seeds from(long first) {
         return new Seeds(BOTH, first + SEED, 1, SEEDS);
     }

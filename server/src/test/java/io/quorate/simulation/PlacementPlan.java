@@ -14,9 +14,16 @@ import java.util.SplittableRandom;
  * @param zones how many zones the nodes take turns in; 0 if they name none
  * @param nodesPerHost how many nodes of a zone share a machine
  * @param copiesMin below three only if no disk is lost and no member is removed
+ * @param endsWithRecovery whether the only site loses members for good, and recovers without them
  */
 public record PlacementPlan(
-        int nodes, int voters, int zones, int nodesPerHost, int copiesMin, long repairAfterNanos) {
+        int nodes,
+        int voters,
+        int zones,
+        int nodesPerHost,
+        int copiesMin,
+        long repairAfterNanos,
+        boolean endsWithRecovery) {
 
     /** Reports come as often, compared with elections, as on a real node. */
     public static final long REPORT_NANOS = 300_000_000;
@@ -32,11 +39,18 @@ public record PlacementPlan(
                 List.of(0, 2, 3, 3).get(random.nextInt(4)),
                 1 + random.nextInt(2),
                 LOSSES.stream().anyMatch(swarm.meanNanos()::containsKey) ? 3 : 1,
-                Randomness.logarithmic(random, 200_000_000, 3_000_000_000L));
+                Randomness.logarithmic(random, 200_000_000, 3_000_000_000L),
+                false);
     }
 
     PlacementPlan withNodes(int count) {
-        return new PlacementPlan(count, 3, zones, nodesPerHost, copiesMin, repairAfterNanos);
+        return new PlacementPlan(
+                count, 3, zones, nodesPerHost, copiesMin, repairAfterNanos, endsWithRecovery);
+    }
+
+    PlacementPlan withRecovery() {
+        return new PlacementPlan(
+                nodes, voters, zones, nodesPerHost, copiesMin, repairAfterNanos, true);
     }
 
     public String zoneOf(NodeId node) {

@@ -57,7 +57,8 @@ import java.util.stream.Stream;
  * The ending in which one site is lost or cut off in the middle of the faults, and the other is
  * promoted. The old site goes on with the true history as long as it can. The new one has to serve
  * every keyspace and take in a new member, and the old one is fenced when it returns. With placed
- * groups, some runs lose part of a site too, and recover from what is left of it.
+ * groups, some runs lose part of a site too, and recover from what is left of it. So do all runs
+ * with one site.
  */
 final class PromotionPhase {
 
@@ -79,7 +80,6 @@ final class PromotionPhase {
     private final SimulatedCluster cluster;
     private final FaultHealer healer;
     private final Optional<TxnWorkload> txns;
-    private final StandbyPlan plan;
     private final World world;
     private final ProgressWaiter waiter;
     private final SplittableRandom random;
@@ -103,14 +103,13 @@ final class PromotionPhase {
         this.cluster = cluster;
         this.healer = healer;
         this.txns = txns;
-        plan = groups.standby().orElseThrow();
         world = groups.first().world();
         retries = new RetryTimer(world, PROBE_NANOS);
         waiter = new ProgressWaiter(groups.first(), cluster);
         random = world.randomness().of("promotion");
         check = new PromotionCheck(groups, cluster);
         lags = new LagCheck(groups);
-        if (plan.hasGoodClocks()) readLags();
+        if (groups.standby().filter(StandbyPlan::hasGoodClocks).isPresent()) readLags();
     }
 
     private void readLags() {
@@ -163,29 +162,41 @@ final class PromotionPhase {
         requireFence(chosen, voters);
         if (random.nextInt(3) == 0) addMember(voters);
         requireService(voters);
-        new ReturningClients(waiter, voters).verify(check.cut(GroupId.FIRST));
+        requireRecord(chosen, voters);
+        // The revisions of a kept entry that was never committed have two meanings.
+        long cut = Math.min(check.cut(GroupId.FIRST), world.history().applied());
+        if (check.isShared(GroupId.FIRST, cut)) new ReturningClients(waiter, voters).verify(cut);
+    }
+
+    private static void requireRecord(PromotionPlan chosen, List<SimulatedHost> voters) {
+        for (KeyValueMachine state : states(voters, GroupId.FIRST))
+            InvariantViolation.require(
+                    state.losses().getOrDefault(chosen.epoch(), List.of()).equals(chosen.losses()),
+                    "the cluster records %s, and the plan gave up %s",
+                    state.losses(),
+                    chosen.losses());
     }
 
     /** Returns the name of the site that is left. Its nodes are healed, and hear no client. */
     private String loseASite() {
         Members members = groups.first().memberships().committedMembers();
-        boolean isEastPrimary =
-                plan.siteOf(cluster.host(members.voters().first()).index())
-                        .equals(StandbyPlan.SITES.getFirst());
-        if (groups.placement().isPresent() && random.nextInt(3) == 0) {
+        if (groups.standby().isEmpty()
+                || (groups.placement().isPresent() && random.nextInt(3) == 0)) {
             lost = Optional.of(new TreeSet<>());
             check.expectRecovery();
         }
+        String primary = groups.siteOf(members.voters().first());
         String site =
-                StandbyPlan.SITES.get(
-                        isEastPrimary == (random.nextInt(6) > 0 && lost.isEmpty()) ? 1 : 0);
+                random.nextInt(6) > 0 && lost.isEmpty()
+                        ? StandbyPlan.SITES.get(1 - StandbyPlan.SITES.indexOf(primary))
+                        : primary;
         cluster.all().forEach(host -> host.observe(check));
         boolean isCutOff = random.nextBoolean();
         world.event("site lost", Trace.NOBODY, site.hashCode(), site + " is left");
         for (SimulatedHost host : List.copyOf(cluster.hosts())) {
             // Removed members that nobody stops or tells could promote the site that they once
             // were.
-            boolean isInSite = plan.siteOf(host.index()).equals(site);
+            boolean isInSite = groups.siteOf(host.id()).equals(site);
             boolean isNamed =
                     lost.isPresent()
                             && isInSite
@@ -204,6 +215,11 @@ final class PromotionPhase {
             }
             if (!isCutOff) old.turnOff();
         }
+        // After a crash, a node no longer knows its last entries to be committed.
+        if (lost.isPresent() && random.nextBoolean())
+            standbys.stream()
+                    .filter(SimulatedHost::isUp)
+                    .forEach(host -> host.losePower("power lost with the others"));
         heal(standbys);
         if (isCutOff) heal(others);
         return site;
@@ -249,7 +265,8 @@ final class PromotionPhase {
     private boolean takesPart(String site, NodeId node) {
         return standbys.contains(cluster.host(node))
                 && groups.first().memberships().committedMembers().find(node).isPresent()
-                && cluster.host(node).storage().roster().sites().of(node).equals(site);
+                && (groups.standby().isEmpty()
+                        || cluster.host(node).storage().roster().sites().of(node).equals(site));
     }
 
     /**
@@ -286,20 +303,28 @@ final class PromotionPhase {
         return !gone.isEmpty();
     }
 
+    /** The groups that go on. No node of a run opens one that the old history has never created. */
+    private List<GroupId> keptGroups() {
+        return groups.all().stream()
+                .map(SimulatedGroup::id)
+                .filter(id -> check.plan().orElseThrow().sources().containsKey(id))
+                .toList();
+    }
+
     private void count(PromotionPlan chosen) {
         if (lost.isPresent()) world.hit(Situation.CLUSTER_RECOVERED);
         world.hit(Situation.SITE_PROMOTED);
         if (groups.directory().sites().members(chosen.site()).size()
                 > chosen.members().ids().size()) world.hit(Situation.PROMOTION_LEFT_A_STANDBY_OUT);
-        for (GroupId id : chosen.sources().keySet()) {
+        for (GroupId id : keptGroups()) {
             SimulatedGroup group = groups.of(id);
             if (chosen.sources().get(id).placed().isPresent())
                 world.hit(Situation.PLACED_GROUP_PROMOTED);
             if (groups.directory().current().replicasOf(id).flatMap(ReplicaSet::move).isPresent())
                 world.hit(Situation.PROMOTION_ENDED_A_MOVE);
             CommittedHistory old = group.world().history();
-            if (old.revisionAt(check.cut(id)) < old.revisionAt(old.applied()))
-                world.hit(Situation.PROMOTION_LOST_WRITES);
+            if (old.revisionAt(Math.min(check.cut(id), old.applied()))
+                    < old.revisionAt(old.applied())) world.hit(Situation.PROMOTION_LOST_WRITES);
             if (group.memberships().committedMembers().voters().stream().anyMatch(chosen::includes))
                 world.hit(Situation.PROMOTION_DURING_A_SWITCHOVER);
         }
@@ -308,7 +333,7 @@ final class PromotionPhase {
     /** Writes at the old site, to the end of the run. */
     private void probeOldSite() {
         for (SimulatedHost host : others) {
-            List<GroupId> ids = List.copyOf(check.plan().orElseThrow().sources().keySet());
+            List<GroupId> ids = keptGroups();
             GroupId group = ids.get(random.nextInt(ids.size()));
             boolean hasTimeout =
                     lost.isEmpty()
@@ -349,7 +374,7 @@ final class PromotionPhase {
 
     /** Every group takes a write. Then all nodes have the same states, and no open transaction. */
     private void requireService(List<SimulatedHost> hosts) {
-        Set<GroupId> all = check.plan().orElseThrow().sources().keySet();
+        List<GroupId> all = keptGroups();
         for (GroupId group : all) {
             var isDone = new AtomicBoolean();
             waiter.until(

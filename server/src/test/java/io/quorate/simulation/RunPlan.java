@@ -58,6 +58,9 @@ public record RunPlan(
     /** The first seed with placed groups in two sites. */
     public static final long PLACED_STANDBY_SEEDS_FROM = 6 * TXN_SEEDS_FROM;
 
+    /** The first seed with placed groups in one site, which loses majorities and recovers. */
+    public static final long RECOVERY_SEEDS_FROM = 7 * TXN_SEEDS_FROM;
+
     private static final int OPERATIONS_MIN = 500;
 
     /** A transaction across groups takes many entries, and a hit in a cache none. */
@@ -71,6 +74,7 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
+        if (seed >= RECOVERY_SEEDS_FROM) return withRecovery(engine, randomness);
         if (seed >= PLACED_STANDBY_SEEDS_FROM) return withPlacedGroupsInSites(engine, randomness);
         if (seed >= PLACED_SEEDS_FROM) return withPlacedGroups(engine, randomness);
         if (seed >= RING_SEEDS_FROM) return withRingFeatures(engine, randomness);
@@ -174,6 +178,23 @@ public record RunPlan(
                 false,
                 Optional.empty(),
                 Optional.of(placement));
+    }
+
+    private static RunPlan withRecovery(EngineKind engine, Randomness randomness) {
+        RunPlan placed = withPlacedGroups(engine, randomness);
+        return new RunPlan(
+                engine,
+                randomness,
+                placed.swarm,
+                placed.suspensions,
+                OptionalInt.empty(),
+                Set.of(),
+                false,
+                placed.hasTxns,
+                false,
+                false,
+                Optional.empty(),
+                placed.placement.map(PlacementPlan::withRecovery));
     }
 
     private static RunPlan withPlacedGroupsInSites(EngineKind engine, Randomness randomness) {

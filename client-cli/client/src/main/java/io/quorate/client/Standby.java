@@ -7,6 +7,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.v1.GroupLag;
 import io.quorate.v1.PromoteSiteRequest;
 import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.RecordedLoss;
 import io.quorate.v1.RecoverRequest;
 import io.quorate.v1.SiteMember;
 import io.quorate.v1.SiteMemberState;
@@ -107,19 +108,75 @@ public final class Standby {
      * @param minorityKeyspaces those that go on from a minority of their replicas, and so may lose
      *     acknowledged writes
      * @param lostKeyspaces those of placed groups that have no data left, and should be deleted
+     * @param surpluses what members that are left out have beyond the revisions that stay
+     * @param silentMembers the members of standby sites that a recovery removes, and that did not
+     *     say what they have
      */
     public record PromotionReport(
             Promotion promotion,
             Map<String, Long> lastRevisions,
             List<String> minorityKeyspaces,
-            List<String> lostKeyspaces)
+            List<String> lostKeyspaces,
+            List<Surplus> surpluses,
+            List<String> silentMembers)
             implements CallResult {
+
+        /** A report that names no members that are left out. */
+        public PromotionReport(
+                Promotion promotion,
+                Map<String, Long> lastRevisions,
+                List<String> minorityKeyspaces,
+                List<String> lostKeyspaces) {
+            this(promotion, lastRevisions, minorityKeyspaces, lostKeyspaces, List.of(), List.of());
+        }
 
         @Override
         public Header header() {
             return promotion.header();
         }
     }
+
+    /**
+     * A member that is left out has {@code changes} revisions of a keyspace beyond those that stay.
+     * The promotion of its {@code site} would keep more.
+     */
+    public record Surplus(String keyspace, String member, String site, long changes) {}
+
+    /** Which acknowledged writes of a keyspace may be gone. */
+    public enum Extent {
+        /** None: a majority of its replicas went on. */
+        NONE,
+        /** Those within the lag of the promoted site. */
+        LAG,
+        /** Those that only the lost replicas had. */
+        MINORITY,
+        /** All: no replica had data. */
+        LOST,
+        /** All: the quorum keyspace began empty. */
+        EMPTIED,
+        /** An extent that this client does not know. */
+        UNKNOWN
+    }
+
+    /**
+     * What a recovery or a promotion gave up of one keyspace.
+     *
+     * @param epoch the epoch that it began
+     * @param keyspace {@code default} stands for all keyspaces of group 1
+     * @param lastRevision the last revision that stayed; empty if it is unknown, or none stayed
+     * @param isTorn whether the keyspace kept only parts of some transactions across groups
+     * @param discardedChanges how many later revisions a reachable member had
+     */
+    public record Loss(
+            long epoch,
+            String keyspace,
+            Extent extent,
+            Optional<Long> lastRevision,
+            boolean isTorn,
+            long discardedChanges) {}
+
+    /** The recorded losses, ascending by epoch. */
+    public record Losses(Header header, List<Loss> losses) implements CallResult {}
 
     /**
      * Whether the promotion of a standby site is a dry run or real, and whether it may go ahead if
@@ -145,6 +202,21 @@ public final class Standby {
         var request = StandbyStatusRequest.getDefaultInstance();
         var method = StandbyGrpc.getStatusMethod();
         return client.calls.request(CallKind.LOCAL_READ, method, request, Standby::read).await();
+    }
+
+    /**
+     * Reads what earlier recoveries and promotions gave up, from the first endpoint that answers.
+     * The cluster records that from cluster version 10 on.
+     */
+    public Losses losses() {
+        var request = StandbyStatusRequest.newBuilder().setWithLosses(true).build();
+        var method = StandbyGrpc.getStatusMethod();
+        Function<StandbyStatusResponse, Losses> reader =
+                response ->
+                        new Losses(
+                                Wire.header(response.getHeader()),
+                                response.getLossesList().stream().map(Standby::read).toList());
+        return client.calls.request(CallKind.LOCAL_READ, method, request, reader).await();
     }
 
     /** Reads the sites' status as the given member sees it. */
@@ -190,7 +262,7 @@ public final class Standby {
 
     /**
      * Like {@link #promoteWithReport}, even if the site lacks a majority of a placed group's
-     * replicas.
+     * replicas, or another site has changes that it lacks.
      */
     public PromotionReport promoteByForce(String site, Member coordinator, Mode mode) {
         return promote(site, coordinator, mode, true);
@@ -201,7 +273,8 @@ public final class Standby {
      * lost their majorities. This is the promotion of all other members, which must be up.
      *
      * @param coordinator one of those; only its id and address count
-     * @param force whether to go on although that loses groups of which a standby site has replicas
+     * @param force whether to go on although that loses groups of which a standby site has
+     *     replicas, or changes that only a standby site has
      * @throws KvException as {@link #promote} does
      */
     public PromotionReport recover(
@@ -285,6 +358,31 @@ public final class Standby {
                 promotion,
                 Map.copyOf(response.getLastRevisionsMap()),
                 List.copyOf(response.getMinorityKeyspacesList()),
-                List.copyOf(response.getLostKeyspacesList()));
+                List.copyOf(response.getLostKeyspacesList()),
+                response.getSurplusesList().stream().map(Standby::read).toList(),
+                List.copyOf(response.getSilentMembersList()));
+    }
+
+    private static Surplus read(io.quorate.v1.Surplus it) {
+        return new Surplus(it.getKeyspace(), it.getMember(), it.getSite(), it.getChanges());
+    }
+
+    private static Loss read(RecordedLoss loss) {
+        Extent extent =
+                switch (loss.getExtent()) {
+                    case LOSS_EXTENT_NONE -> Extent.NONE;
+                    case LOSS_EXTENT_LAG -> Extent.LAG;
+                    case LOSS_EXTENT_MINORITY -> Extent.MINORITY;
+                    case LOSS_EXTENT_LOST -> Extent.LOST;
+                    case LOSS_EXTENT_EMPTIED -> Extent.EMPTIED;
+                    case LOSS_EXTENT_UNSPECIFIED, UNRECOGNIZED -> Extent.UNKNOWN;
+                };
+        return new Loss(
+                loss.getEpoch(),
+                loss.getKeyspace(),
+                extent,
+                loss.hasLastRevision() ? Optional.of(loss.getLastRevision()) : Optional.empty(),
+                loss.getTorn(),
+                loss.getDiscardedChanges());
     }
 }

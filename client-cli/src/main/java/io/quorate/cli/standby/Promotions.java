@@ -67,6 +67,21 @@ final class Promotions {
                 "keyspaces that go on from a minority of their replicas",
                 report.minorityKeyspaces());
         streams.listLine("keyspaces that have no data left, and are lost", report.lostKeyspaces());
+        for (Standby.Surplus it : report.surpluses())
+            streams.line(
+                    "%s has %s more changes in %s, which the promotion of site %s could keep"
+                            .formatted(it.member(), it.changes(), it.keyspace(), it.site()));
+        streams.listLine(
+                "standby members that do not answer, and may have more", report.silentMembers());
+    }
+
+    /** Whether two reports give up the same. */
+    static boolean loseTheSame(Standby.PromotionReport one, Standby.PromotionReport other) {
+        return one.promotion().voters().equals(other.promotion().voters())
+                && one.promotion().tornKeyspaces().equals(other.promotion().tornKeyspaces())
+                && one.lastRevisions().equals(other.lastRevisions())
+                && one.minorityKeyspaces().equals(other.minorityKeyspaces())
+                && one.lostKeyspaces().equals(other.lostKeyspaces());
     }
 
     static void losses(Json json, Standby.PromotionReport report) {
@@ -79,6 +94,16 @@ final class Promotions {
         if (!report.minorityKeyspaces().isEmpty())
             json.field("minority_keyspaces", report.minorityKeyspaces());
         if (!report.lostKeyspaces().isEmpty()) json.field("lost_keyspaces", report.lostKeyspaces());
+        if (!report.surpluses().isEmpty())
+            json.objects(
+                    "surpluses",
+                    report.surpluses(),
+                    it ->
+                            json.field("keyspace", it.keyspace())
+                                    .field("member", it.member())
+                                    .field("site", it.site())
+                                    .field("changes", it.changes()));
+        if (!report.silentMembers().isEmpty()) json.field("silent_members", report.silentMembers());
     }
 
     static boolean hasChangedNothing(KvException why) {

@@ -22,8 +22,9 @@ import java.util.List;
         footer = {
             "",
             "The named members and any standby site are removed. All other members must be up,",
-            "and restart. Each group goes on from the longest log that is left, so it may lose",
-            "its last writes. Sessions end, and revisions jump. If it is interrupted, repeat it.",
+            "and restart. Each group keeps all writes that they hold. The command first says what",
+            "may be lost, and 'kvctl standby losses' shows it later. Sessions end, and revisions",
+            "jump. If it is interrupted, repeat it.",
             "",
             "Examples:",
             "  kvctl placement recover n1 n2 --dry-run",
@@ -47,7 +48,7 @@ public final class RecoverCommand extends Subcommand {
 
     @Option(
             names = "--force",
-            description = "Go on although that loses groups of which a standby site has replicas.")
+            description = "Go on although that loses groups or changes that a standby site has.")
     private boolean isForced;
 
     @Override
@@ -59,6 +60,10 @@ public final class RecoverCommand extends Subcommand {
         // A failed dry run has frozen nobody, so its error needs no warning.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
+        if (!wantsJson()) {
+            Promotions.printLosses(plan, streams());
+            streams().flush();
+        }
         if (isDryRun) return print(plan, "members that go on: ");
         Standby.PromotionReport done;
         try {
@@ -66,6 +71,8 @@ public final class RecoverCommand extends Subcommand {
         } catch (KvException why) {
             return Promotions.interrupted(this, "placement recover", why);
         }
+        if (!wantsJson() && !Promotions.loseTheSame(plan, done))
+            Promotions.printLosses(done, streams());
         long epoch = done.promotion().epoch();
         if (Promotions.await(
                         this,
@@ -112,7 +119,6 @@ public final class RecoverCommand extends Subcommand {
 
     private int print(Standby.PromotionReport report, String beforeMembers) throws IOException {
         Standby.Promotion plan = report.promotion();
-        if (!wantsJson()) Promotions.printLosses(report, streams());
         return print(
                 beforeMembers + String.join(", ", plan.voters()) + "; all others are removed",
                 json -> {

@@ -18,7 +18,8 @@ import java.util.Optional;
         subcommands = {
             StandbyStatusCommand.class,
             StandbyCommand.Switchover.class,
-            StandbyPromoteCommand.class
+            StandbyPromoteCommand.class,
+            LossesCommand.class
         },
         footer = {
             "",

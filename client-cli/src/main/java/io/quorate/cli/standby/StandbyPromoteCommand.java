@@ -46,7 +46,9 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
 
     @Option(
             names = "--force",
-            description = "Go on although the site lacks a majority of a placed group's replicas.")
+            description =
+                    "Go on although the site lacks a majority of a placed group's replicas, or"
+                            + " changes that another site has.")
     private boolean isForced;
 
     @Option(
@@ -88,11 +90,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         } catch (KvException why) {
             return Promotions.interrupted(this, "standby promote", why);
         }
-        boolean isAsDescribed =
-                done.promotion().voters().equals(plan.promotion().voters())
-                        && done.promotion().tornKeyspaces().equals(plan.promotion().tornKeyspaces())
-                        && done.lastRevisions().equals(plan.lastRevisions());
-        if (!wantsJson() && !isAsDescribed) describe(done, status, streams());
+        if (!wantsJson() && !Promotions.loseTheSame(plan, done)) describe(done, status, streams());
         long epoch = done.promotion().epoch();
         if (awaitPrimary(() -> client.standby().status(coordinator), epoch).isEmpty())
             return ExitCode.UNREACHABLE;

@@ -6,9 +6,8 @@ import io.quorate.api.group.GroupContext;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
-import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ChangeCallback;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.standby.PromotionRequest;
@@ -17,8 +16,10 @@ import io.quorate.replica.standby.StandbyMessage;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.transport.Responses;
 import io.quorate.v1.GroupLag;
+import io.quorate.v1.LossExtent;
 import io.quorate.v1.PromoteSiteRequest;
 import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.RecordedLoss;
 import io.quorate.v1.RecoverRequest;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.Site;
@@ -29,7 +30,8 @@ import io.quorate.v1.StandbyStatusResponse;
 import io.quorate.v1.SwitchoverRequest;
 import io.quorate.v1.SwitchoverResponse;
 
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +56,7 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
                         .setHaveLeaders(status.haveLeaders())
                         .addAllQuorumKeyspaces(status.rings())
                         .addAllMovingKeyspaces(status.moving())
+                        .addAllLosses(request.getWithLosses() ? losses() : List.of())
                         .build());
     }
 
@@ -112,7 +115,7 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
                                 request.getAllowTorn(),
                                 request.getForce(),
                                 request.getDryRun(),
-                                responding(responses, false)));
+                                responding(responses)));
     }
 
     @Override
@@ -127,15 +130,14 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
                         request.getAllowTorn(),
                         request.getForce(),
                         request.getDryRun(),
-                        responding(responses, true)));
+                        responding(responses)));
     }
 
-    private PromotionRequest.Callback responding(
-            StreamObserver<PromoteSiteResponse> responses, boolean isRecovery) {
+    private PromotionRequest.Callback responding(StreamObserver<PromoteSiteResponse> responses) {
         return new PromotionRequest.Callback() {
             @Override
             public void done(PromotionRequest.Result result) {
-                Responses.send(responses, toWire(result, isRecovery));
+                Responses.send(responses, toWire(result));
             }
 
             @Override
@@ -150,7 +152,7 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
         return context.failures().of(new Failure.OutcomeUnknown(frozen));
     }
 
-    private PromoteSiteResponse toWire(PromotionRequest.Result result, boolean isRecovery) {
+    private PromoteSiteResponse toWire(PromotionRequest.Result result) {
         Set<NodeId> voters = result.plan().members().ids();
         var response =
                 PromoteSiteResponse.newBuilder()
@@ -160,35 +162,51 @@ record StandbyService(GroupContext context, StatusBuilder members, LocalGroups l
         result.lagMillis().forEach((group, millis) -> response.addLags(lag(group, millis)));
         result.lastRevisions()
                 .forEach((id, last) -> response.putLastRevisions(keyspaceOf(id), last));
-        result.torn().forEach(group -> response.addTornKeyspaces(keyspaceOf(group)));
-        for (GroupId group : result.withoutMajority()) {
-            if (result.plan().hasDataOf(group)) response.addMinorityKeyspaces(keyspaceOf(group));
-            else response.addLostKeyspaces(keyspaceOf(group));
+        response.addAllTornKeyspaces(result.torn());
+        for (KeyspaceLoss loss : result.losses()) {
+            switch (loss.extent()) {
+                case NONE, LAG -> {}
+                case MINORITY -> response.addMinorityKeyspaces(loss.keyspace());
+                case LOST -> response.addLostKeyspaces(loss.keyspace());
+                case EMPTIED -> response.addEmptiedKeyspaces(loss.keyspace());
+            }
         }
-        Set<NodeId> before = localGroups.firstState().members().orElse(Members.NONE).voters();
-        boolean losesMajority =
-                isRecovery
-                        && !before.isEmpty()
-                        && 2 * countOutside(before, voters) >= before.size();
-        if (losesMajority) response.addMinorityKeyspaces(keyspaceOf(GroupId.FIRST));
-        for (KeyspaceLocation location : localGroups.directory().locations()) {
-            String name = location.keyspace().name();
-            boolean isMinority =
-                    location.ring()
-                            .map(
-                                    ring ->
-                                            countOutside(ring.replicas(), voters)
-                                                            >= ring.settings().w()
-                                                    && isRecovery)
-                            .orElse(losesMajority && location.placed().isEmpty());
-            if (location.isLostWithAllBut(voters)) response.addEmptiedKeyspaces(name);
-            else if (isMinority) response.addMinorityKeyspaces(name);
-        }
+        for (PromotionRequest.Surplus surplus : result.surpluses())
+            response.addSurplusesBuilder()
+                    .setKeyspace(surplus.keyspace())
+                    .setMember(surplus.member().name())
+                    .setSite(surplus.site())
+                    .setChanges(surplus.changes());
+        result.silent().forEach(member -> response.addSilentMembers(member.name()));
         return response.build();
     }
 
-    private static long countOutside(Collection<NodeId> nodes, Set<NodeId> left) {
-        return nodes.stream().filter(node -> !left.contains(node)).count();
+    private List<RecordedLoss> losses() {
+        List<RecordedLoss> all = new ArrayList<>();
+        localGroups
+                .standby()
+                .losses()
+                .forEach((epoch, losses) -> losses.forEach(loss -> all.add(toWire(epoch, loss))));
+        return all;
+    }
+
+    private static RecordedLoss toWire(long epoch, KeyspaceLoss loss) {
+        var wire =
+                RecordedLoss.newBuilder()
+                        .setEpoch(epoch)
+                        .setKeyspace(loss.keyspace())
+                        .setTorn(loss.isTorn())
+                        .setDiscardedChanges(loss.discardedChanges())
+                        .setExtent(
+                                switch (loss.extent()) {
+                                    case NONE -> LossExtent.LOSS_EXTENT_NONE;
+                                    case LAG -> LossExtent.LOSS_EXTENT_LAG;
+                                    case MINORITY -> LossExtent.LOSS_EXTENT_MINORITY;
+                                    case LOST -> LossExtent.LOSS_EXTENT_LOST;
+                                    case EMPTIED -> LossExtent.LOSS_EXTENT_EMPTIED;
+                                });
+        loss.lastRevision().ifPresent(wire::setLastRevision);
+        return wire.build();
     }
 
     private static String site(String name) {

@@ -6,7 +6,12 @@ import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.PromotionFile;
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -24,13 +29,16 @@ import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.standby.PromotionState;
+import io.quorate.replica.standby.StandbyStatus;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Recovers from the loss of a quorum by making the surviving node the only member, like etcd's
@@ -110,8 +118,9 @@ public final class SoleSurvivor {
         }
         Members alone =
                 soleMember(self, first, storage.first().state().epoch(), storage.promotion());
-        List<GroupAppend> appends = records(logs, alone);
         boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
+        List<Bytes> record = beginsEpoch ? recordOfLosses(storage, first) : List.of();
+        List<GroupAppend> appends = records(logs, alone, record);
         // If this recovery begins a new epoch, make older releases refuse the data directory. They
         // would mistake the new epoch for the promotion of a standby site, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
@@ -164,11 +173,42 @@ public final class SoleSurvivor {
                         alone.epoch());
     }
 
+    /** The command that records what the recovery gives up; none below cluster version 10. */
+    private static List<Bytes> recordOfLosses(NodeStorage storage, GroupLog first) {
+        int version = storage.first().state().clusterVersion();
+        for (Entry entry : tail(first.found)) {
+            if (entry.kind() == Entry.Kind.COMMAND
+                    && entry.index() <= first.found.acceptedRounds().learned()
+                    && CommandCodec.decode(entry.payload()) instanceof Command.RaiseVersion raise)
+                version = Math.max(version, raise.version());
+        }
+        if (version < ClusterVersion.WITH_SAFE_RECOVERY) return List.of();
+        Directory directory = storage.roster().directory();
+        List<KeyspaceLoss> losses =
+                Stream.concat(
+                                Stream.of(GroupId.FIRST),
+                                directory.locations().stream().map(KeyspaceLocation::group))
+                        .map(group -> StandbyStatus.keyspaceOf(directory, group))
+                        .map(
+                                name ->
+                                        new KeyspaceLoss(
+                                                name,
+                                                KeyspaceLoss.Extent.MINORITY,
+                                                Optional.empty(),
+                                                false,
+                                                0))
+                        .toList();
+        return List.of(CommandCodec.encode(new Command.RecordLosses(losses)));
+    }
+
     /**
      * The journal records that make this node the only member of each group. Groups in which it
      * already is the only member are skipped.
+     *
+     * @param commands what group 1 commits right after the new membership
      */
-    static List<GroupAppend> records(List<GroupLog> logs, Members soleMember) {
+    static List<GroupAppend> records(
+            List<GroupLog> logs, Members soleMember, List<Bytes> commands) {
         List<GroupAppend> appends = new ArrayList<>();
         NodeId self = soleMember.ids().first();
         for (GroupLog log : logs) {
@@ -184,9 +224,11 @@ public final class SoleSurvivor {
             boolean hasHole = log.found.hole().isPresent();
             if (!hasHole && now.ids().equals(alone.ids()) && now.epoch() >= alone.epoch()) continue;
             long next = last(log.found).index() + 1;
+            List<Bytes> following = log.group.isFirst() ? commands : List.of();
             var records =
                     new ArrayList<>(
-                            ForcedMembership.records(own, log.engine, log.found, alone, next));
+                            ForcedMembership.records(
+                                    own, log.engine, log.found, alone, next, following));
             if (hasHole) records.add(new JournalRecord.Repaired());
             appends.add(new GroupAppend(log.group, records));
         }

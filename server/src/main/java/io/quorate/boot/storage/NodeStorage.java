@@ -16,7 +16,6 @@ import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.node.DataDirStatus;
-import io.quorate.replica.standby.PromotionPlan;
 import io.quorate.replica.standby.PromotionState;
 
 import org.slf4j.Logger;
@@ -143,22 +142,19 @@ public record NodeStorage(
     private static GroupStorage.LogSource logSource(
             PromotionState promotion, KvdConfig config, RosterFile roster, Journal journal) {
         var plain = GroupStorage.LogSource.in(journal);
-        Optional<PromotionPlan> plan = promotion.pending(config.id());
-        if (plan.isEmpty()) return plain;
+        if (promotion.plan().isEmpty()) return plain;
         return (log, applied, members) -> {
             if (log.isFirst())
-                plan.get()
-                        .carryOut(config.id(), log, config.consensus().engine(), journal, applied);
+                promotion.carryOut(config.id(), log, config.consensus().engine(), journal, applied);
             for (Roster.Assignment replica : roster.of(config.id()).replicas()) {
                 KeyspaceLocation location = replica.location();
                 if (replica.log().equals(log) && location.engine().isPresent())
-                    plan.get()
-                            .carryOut(
-                                    replica.id(),
-                                    location.group(),
-                                    location.engine().get(),
-                                    journal,
-                                    applied);
+                    promotion.carryOut(
+                            replica.id(),
+                            location.group(),
+                            location.engine().get(),
+                            journal,
+                            applied);
             }
             return plain.after(log, applied, members);
         };

@@ -250,6 +250,12 @@ public sealed interface Command {
      */
     record RecordRevision(String keyspace, long revision) implements Internal {}
 
+    /**
+     * Records what the recovery or promotion that began this epoch gave up. Exists since {@link
+     * ClusterVersion#WITH_SAFE_RECOVERY}.
+     */
+    record RecordLosses(List<KeyspaceLoss> losses) implements Internal {}
+
     /** Changes where groups live. Exists since {@link ClusterVersion#WITH_PLACEMENT}. */
     record ChangePlacement(PlacementChange change) implements Internal {}
 

@@ -18,6 +18,7 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -58,6 +59,7 @@ public final class CommandCodec {
     private static final int SET_ZONES = 34;
     private static final int ALTER_RING = 35;
     private static final int SET_SITES = 36;
+    private static final int RECORD_LOSSES = 55;
     private static final int KEEP_STATE = 40;
     private static final int BY = 41;
     private static final int CHANGE_ACCOUNTS = 42;
@@ -155,6 +157,8 @@ public final class CommandCodec {
             case Command.ChangeRing(GroupId ring, RingChange change) ->
                     RingCodec.write(head(to, CHANGE_RING).varint(ring.value()), change);
             case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES));
+            case Command.RecordLosses(List<KeyspaceLoss> losses) ->
+                    head(to, RECORD_LOSSES).list(losses, loss -> loss.write(to));
             case Command.SetSites(Sites sites) -> sites.write(head(to, SET_SITES));
             case Command.ChangePlacement(PlacementChange change) ->
                     change.write(head(to, CHANGE_PLACEMENT));
@@ -317,6 +321,8 @@ public final class CommandCodec {
                             reader.list(() -> Route.readPlaced(reader)));
             case CHANGE_RING -> new Command.ChangeRing(group(reader), RingCodec.change(reader));
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
+            case RECORD_LOSSES ->
+                    new Command.RecordLosses(reader.list(() -> KeyspaceLoss.read(reader)));
             case SET_SITES -> new Command.SetSites(Sites.read(reader));
             case CHANGE_PLACEMENT -> new Command.ChangePlacement(PlacementChange.read(reader));
             case ALTER_KEYSPACE -> alteration(reader, flags);

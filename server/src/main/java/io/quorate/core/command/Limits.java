@@ -289,6 +289,7 @@ public final class Limits {
             case Command.ChangeRing _ -> Optional.of("clients cannot change rings");
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
             case Command.RecordRevision _ -> Optional.of("clients cannot record revisions");
+            case Command.RecordLosses _ -> Optional.of("clients cannot record losses");
             case Command.SetSites _ -> Optional.of("clients cannot set sites");
             case Command.ChangePlacement _ -> Optional.of("clients cannot change the placement");
             case Command.SetHistoryId _ -> Optional.of("clients cannot set the history's id");

@@ -359,7 +359,11 @@ public record Directory(
 
     /** Decodes bytes whose checksum was already checked. */
     public static Directory decode(Bytes row) {
-        var from = new RowReader(row, "the directory");
+        return read(new RowReader(row, "the directory"));
+    }
+
+    /** Reads a directory, which must fill the rest of the input. */
+    public static Directory read(RowReader from) {
         long version = from.varint();
         var last = new GroupId(from.intVarint());
         List<KeyspaceLocation> locations = from.list(() -> KeyspaceLocation.read(from));

@@ -2,6 +2,7 @@ package io.quorate.core.engine;
 
 import io.quorate.core.NodeId;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,16 @@ public interface EngineView {
 
     /** The index of the engine's last log entry, committed or not. */
     long lastIndex();
+
+    /** A copy of the log above the commit index. */
+    default LogTail tail() {
+        return new LogTail(EngineKind.RAFT, List.of());
+    }
+
+    /** The entry that is applied if {@code committed} follows the applied entry {@code before}. */
+    default Entry asApplied(LogId before, Entry committed) {
+        return committed;
+    }
 
     /** The membership in force. The same object is returned until the members change. */
     Members members();

@@ -1,5 +1,6 @@
 package io.quorate.core.engine;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 
 import java.util.ArrayList;
@@ -14,9 +15,16 @@ public final class ForcedMembership {
     /**
      * Builds the journal records that force a membership. They truncate the log at {@code index},
      * write the membership entry there in a new term, and commit the whole log.
+     *
+     * @param commands entries that follow the membership, and are committed with it
      */
     public static List<JournalRecord> records(
-            NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
+            NodeId self,
+            EngineKind engine,
+            RecoveredState found,
+            Members members,
+            long index,
+            List<Bytes> commands) {
         // The new term must also exceed the terms in the log. Those can be above the stored current
         // term, if a snapshot reached the disk before the new current term did.
         long highest = Math.max(found.hardState().round(), found.base().term());
@@ -32,11 +40,15 @@ public final class ForcedMembership {
         if (engine == EngineKind.PAXOS && found.acceptedRounds().learned() < base)
             records.add(new JournalRecord.Superseded(base));
         records.add(new JournalRecord.Truncated(index));
-        records.add(new JournalRecord.Written(List.of(members.entry(term, index))));
+        List<Entry> entries = new ArrayList<>(List.of(members.entry(term, index)));
+        for (Bytes command : commands)
+            entries.add(Entry.command(term, index + entries.size(), command));
+        records.add(new JournalRecord.Written(entries));
+        long last = entries.getLast().index();
         records.add(
                 switch (engine) {
-                    case RAFT -> new JournalRecord.Committed(index);
-                    case PAXOS -> new JournalRecord.Learned(index);
+                    case RAFT -> new JournalRecord.Committed(last);
+                    case PAXOS -> new JournalRecord.Learned(last);
                 });
         return records;
     }

@@ -42,6 +42,12 @@ public record RecoveredState(
                     Optional.empty(),
                     AcceptedRounds.NONE);
 
+    /** A copy with another tail. */
+    public RecoveredState withTail(List<Entry> entries) {
+        return new RecoveredState(
+                hardState, base, members, skipped, entries, tailFollows, hole, acceptedRounds);
+    }
+
     /** A copy with the given membership, which is the one in force at the last applied entry. */
     public RecoveredState withMembers(Members atBase) {
         return new RecoveredState(

@@ -1,11 +1,15 @@
 package io.quorate.core.paxos;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.Members;
+import io.quorate.core.paxos.synod.NoOpFiller;
 import io.quorate.core.vote.Quorums;
 
 import java.util.Collections;
@@ -62,6 +66,16 @@ final class PaxosView implements EngineView {
         return proposer.leading()
                 .map(it -> new LogId(it.commander.round, it.commander.placed()))
                 .orElseGet(() -> roles.acceptor().open.lastAfter(roles.learner().last()));
+    }
+
+    @Override
+    public LogTail tail() {
+        return new LogTail(EngineKind.PAXOS, roles.acceptor().open.accepted());
+    }
+
+    @Override
+    public Entry asApplied(LogId before, Entry committed) {
+        return NoOpFiller.unlessInOrder(before, committed);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.quorate.core.raft;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.OpenSlots;
 
@@ -35,6 +37,16 @@ record RaftView(RaftState state, Reads reads) implements EngineView {
     @Override
     public long lastIndex() {
         return state.log.lastIndex();
+    }
+
+    @Override
+    public LogTail tail() {
+        long from = Math.max(commitIndex() + 1, state.log.firstIndex());
+        return new LogTail(
+                EngineKind.RAFT,
+                state.log.slice(from, lastIndex()).entries().stream()
+                        .map(entry -> new LogTail.Accepted(entry, entry.term()))
+                        .toList());
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
@@ -57,12 +58,14 @@ import io.quorate.core.state.table.LineageTable;
 import io.quorate.core.state.table.LoadProgress;
 import io.quorate.core.state.table.LoadTable;
 import io.quorate.core.state.table.LogTimeTable;
+import io.quorate.core.state.table.LossLog;
 import io.quorate.core.state.table.MembersTable;
 import io.quorate.core.state.table.RevisionJumps;
 import io.quorate.core.state.table.RevisionMarkTable;
 import io.quorate.core.state.table.RevisionTimeMarks;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.OverlayStore;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreDamagedException;
@@ -71,6 +74,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 
 /**
  * The replicated key-value state machine. It applies committed entries in log order, and serves
@@ -224,6 +228,23 @@ public final class KeyValueMachine {
                         store, entryChanges, pending, digest, keyspaces, leases, events);
         this.deletion = Optional.empty();
         keyspaces.nextDeleted().ifPresent(executor::skipTombstones);
+    }
+
+    /**
+     * A machine that goes on from this state in memory, and changes nothing here. It is valid until
+     * this machine applies an entry or switches its store. Empty if the store has {@link #damage}.
+     */
+    public Optional<KeyValueMachine> overlay() {
+        try {
+            return Optional.of(new KeyValueMachine(new OverlayStore(store)));
+        } catch (StoreDamagedException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** What recoveries and promotions gave up, by the epochs that they began. Only in group 1. */
+    public SortedMap<Long, List<KeyspaceLoss>> losses() {
+        return LossLog.read(store);
     }
 
     public LogId applied() {
@@ -631,6 +652,8 @@ public final class KeyValueMachine {
             case Command.ChangeRing change ->
                     directory.update(it -> it.after(change, members.now()));
             case Command.SetZones set -> directory.update(it -> it.withZones(set.zones()));
+            case Command.RecordLosses(List<KeyspaceLoss> losses) ->
+                    LossLog.record(epoch, losses, digest, batch);
             case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
             case Command.ChangePlacement(PlacementChange change) ->
                     directory.update(it -> PlacementRules.apply(change, it, members.now()));

@@ -1,8 +1,10 @@
 package io.quorate.replica.api;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.PeerMessage;
 
+import java.util.List;
 import java.util.Queue;
 
 /**
@@ -68,6 +70,14 @@ public interface GroupReplica {
      */
     default boolean isFrozen() {
         return false;
+    }
+
+    /**
+     * Reads log entries from the journal, starting at {@code from} and ending at {@code to} or
+     * before. Returns none until they have arrived, so the caller repeats the call.
+     */
+    default List<Entry> pollLog(long from, long to) {
+        return List.of();
     }
 
     /** The number of client requests that wait or are in flight. */

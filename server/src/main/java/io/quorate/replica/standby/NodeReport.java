@@ -2,6 +2,7 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.command.TxnId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
@@ -18,14 +19,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A node's report on the data that it would contribute to a site promotion.
+ * A node's report on the data that it would contribute to a site promotion. From cluster version 10
+ * on, that includes the uncommitted entries of its logs, which it has applied on trial.
  *
- * @param sites the sites, from the node's applied state of group 1
- * @param members the members, from the same state
+ * @param sites the sites, as far as the node knows group 1's log to be committed
+ * @param members the members, at the end of that log
  * @param groups the end of the node's log for each consensus group that it holds
  * @param revisions each group's revision at the end of that log; empty below cluster version 9
- * @param placed the replica sets in the node's directory
- * @param removed the replicas that the node's log of each placed group has removed
+ * @param placed the replica sets at the end of group 1's log
+ * @param removed the replicas whose removal from each placed group the node has applied
+ * @param tails each group's uncommitted entries; empty below cluster version 10
+ * @param directory the directory at the end of group 1's log; empty below cluster version 10
  */
 public record NodeReport(
         Sites sites,
@@ -33,12 +37,25 @@ public record NodeReport(
         SortedMap<GroupId, Cut> groups,
         SortedMap<GroupId, Long> revisions,
         SortedMap<GroupId, ReplicaSet> placed,
-        SortedMap<GroupId, List<NodeId>> removed) {
+        SortedMap<GroupId, List<NodeId>> removed,
+        SortedMap<GroupId, TailSummary> tails,
+        Optional<Directory> directory) {
+
+    /** A report from below cluster version 10. */
+    NodeReport(
+            Sites sites,
+            Members members,
+            SortedMap<GroupId, Cut> groups,
+            SortedMap<GroupId, Long> revisions,
+            SortedMap<GroupId, ReplicaSet> placed,
+            SortedMap<GroupId, List<NodeId>> removed) {
+        this(sites, members, groups, revisions, placed, removed, new TreeMap<>(), Optional.empty());
+    }
 
     /**
      * How much of one group's log this node would keep if its standby site became the primary.
      *
-     * @param index the last entry that the node has applied
+     * @param index the last entry that would be kept
      * @param lagMillis the node has every write older than this many milliseconds; empty if unknown
      * @param checksums used to detect partly applied transactions; see {@link TxnTable#checksums}
      * @param committed the open transactions that the group has decided to commit
@@ -80,12 +97,18 @@ public record NodeReport(
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 
     /** The last index that the node has applied in a group; -1 if it lacks the group. */
+    long applied(GroupId group) {
+        return tails.containsKey(group) ? tails.get(group).applied().index() : index(group);
+    }
+
+    /** The last index that the node would keep of a group; -1 if it lacks the group. */
     long index(GroupId group) {
         return groups.containsKey(group) ? groups.get(group).index : -1;
     }
 
     /** The id of the replica that a group's cut is from. {@code self} is the reporting node. */
     NodeId replica(NodeId self, GroupId group) {
+        if (tails.containsKey(group)) return tails.get(group).replica();
         return Optional.ofNullable(placed.get(group))
                 .flatMap(set -> set.replicaOn(self))
                 .orElse(self);

@@ -5,10 +5,11 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.state.KeyValueMachine;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,8 +22,12 @@ import java.util.TreeMap;
  */
 final class PromotionAcceptor {
 
+    /** How many heartbeat periods a trial is kept after the last request: a minute on a node. */
+    private static final int TRIAL_PERIODS = 120;
+
     private final StandbyContext context;
     private final SiteMonitor monitor;
+    private final LocalTails tails;
 
     /** The current promotion state, which may not be on disk yet. */
     private PromotionState state;
@@ -33,11 +38,15 @@ final class PromotionAcceptor {
     /** When the coordinator that holds this node's promise last sent a request. */
     private OptionalLong askedNanos = OptionalLong.empty();
 
+    /** When any coordinator last sent a request. */
+    private long inspectedNanos;
+
     PromotionAcceptor(StandbyContext context, SiteMonitor monitor, PromotionState stored) {
         this.context = context;
         this.monitor = monitor;
         this.state = stored;
         this.stored = stored;
+        tails = new LocalTails(context, stored.copied());
     }
 
     PromotionState state() {
@@ -81,6 +90,10 @@ final class PromotionAcceptor {
             case StandbyMessage.Accept accept ->
                     vote(nowNanos, accept.vote().ballot(), state.accept(accept.vote()));
         }
+        inspectedNanos = nowNanos;
+        if (!tails.advance()) return Optional.empty();
+        if (request instanceof StandbyMessage.Freeze && state.vote().isEmpty())
+            set(state.withCopied(tails.copied()));
         if (!state.equals(stored)) return Optional.empty();
         boolean isFinal =
                 state.promised().isPresent()
@@ -96,9 +109,42 @@ final class PromotionAcceptor {
         long sinceAskedNanos = nowNanos - askedNanos.orElse(nowNanos);
         boolean isBusy =
                 askedNanos.isPresent() && sinceAskedNanos < 2 * context.config.periodNanos();
+        PromotionState votes = stored.withCopied(Collections.emptySortedMap());
         return Optional.of(
                 new StandbyMessage.Reply(
-                        request.epoch(), stored, report(nowNanos), isFinal, answering, isBusy));
+                        request.epoch(), votes, report(nowNanos), isFinal, answering, isBusy));
+    }
+
+    /** Sends uncommitted entries to the node whose log is to go on. */
+    void send(StandbyMessage.SendTail asked) {
+        if (asked.epoch() != nextEpoch()) return;
+        List<LogTail.Accepted> page = tails.page(asked.group(), asked.from(), asked.to());
+        context.send(
+                asked.receiver(),
+                new StandbyMessage.TailEntries(asked.epoch(), asked.group(), page));
+    }
+
+    /** Copies another node's entries, unless a plan may already rest on this node's report. */
+    void receive(StandbyMessage.TailEntries sent) {
+        if (sent.epoch() == nextEpoch() && state.vote().isEmpty())
+            tails.copy(sent.group(), sent.entries());
+    }
+
+    /**
+     * Frees the trials of an attempt that has ended. Restarts the node if it has just opened a
+     * group that the chosen plan lets go on from here, since a plan changes logs only at a start.
+     */
+    void tick(long nowNanos) {
+        if (nowNanos - inspectedNanos > TRIAL_PERIODS * context.config.periodNanos())
+            tails.endTrials();
+        if (mode() == StandbyMessage.Mode.ACTIVE && !context.allGroups(this::hasBegun))
+            context.host.restart();
+    }
+
+    private boolean hasBegun(StandbyContext.Group group) {
+        return !state.beginsEmpty(group.self(), group.id())
+                || group.engine().commitIndex() > 0
+                || !group.replica().isIntact();
     }
 
     /**
@@ -130,27 +176,51 @@ final class PromotionAcceptor {
         SortedMap<GroupId, Long> revisions = new TreeMap<>();
         SortedMap<GroupId, ReplicaSet> placed = first.directory().replicaSets();
         SortedMap<GroupId, List<NodeId>> removed = new TreeMap<>();
+        SortedMap<GroupId, TailSummary> summaries = new TreeMap<>();
         for (GroupId group : StandbyContext.groupsOf(first.directory())) {
             if (placed.containsKey(group) && placed.get(group).replicaOn(context.self).isEmpty())
                 continue;
-            KeyValueMachine its = context.groups.get(group).state();
+            KeyValueMachine its = stateAtTheEnd(group);
+            tails.trial(group).ifPresent(trial -> summaries.put(group, trial.summary()));
             cuts.put(
                     group,
                     NodeReport.Cut.of(its, monitor.lagMillis(nowNanos, context.self, group)));
             if (first.clusterVersion() >= ClusterVersion.WITH_REPORTED_REVISIONS)
                 revisions.put(group, its.revision());
             if (placed.containsKey(group))
-                its.members().ifPresent(applied -> removed.put(group, applied.removed()));
+                context.groups
+                        .get(group)
+                        .state()
+                        .members()
+                        .ifPresent(applied -> removed.put(group, applied.removed()));
         }
-        Members members = first.members().orElse(context.members());
-        return new NodeReport(first.directory().sites(), members, cuts, revisions, placed, removed);
+        KeyValueMachine last = stateAtTheEnd(GroupId.FIRST);
+        return new NodeReport(
+                first.directory().sites(),
+                last.members().orElse(context.members()),
+                cuts,
+                revisions,
+                last.directory().replicaSets(),
+                removed,
+                summaries,
+                Optional.of(last.directory()).filter(_ -> tails.areKept()));
+    }
+
+    private KeyValueMachine stateAtTheEnd(GroupId group) {
+        return tails.trial(group).map(TailTrial::state).orElse(context.groups.get(group).state());
     }
 
     /** Learns a chosen promotion plan, unless this node joined the cluster after that promotion. */
     void learn(PromotionPlan plan) {
         boolean wasMember =
                 plan.names(context.self) || context.members().find(context.self).isPresent();
-        if (plan.epoch() > promotedEpoch() && wasMember) set(PromotionState.of(plan));
+        if (plan.epoch() > promotedEpoch() && wasMember)
+            set(
+                    PromotionState.of(plan)
+                            .withCopied(
+                                    plan.includes(context.self)
+                                            ? state.copied()
+                                            : Collections.emptySortedMap()));
     }
 
     private void set(PromotionState next) {

@@ -1,6 +1,8 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.KeyspaceLoss;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.standby.StandbyMessage.Accept;
 import io.quorate.replica.standby.StandbyMessage.Freeze;
@@ -51,6 +53,11 @@ final class PromotionCoordinator {
     /** The responses that count for the current step. */
     private final SortedMap<NodeId, StandbyMessage.Reply> replies = new TreeMap<>();
 
+    /** The connected members that do not take part, but are asked what they have. */
+    private final SortedSet<NodeId> outsiders;
+
+    private final SortedMap<NodeId, NodeReport> outsideReports = new TreeMap<>();
+
     /** The request of the current step: inspect, freeze or accept. */
     private StandbyMessage.Request current;
 
@@ -75,6 +82,10 @@ final class PromotionCoordinator {
                 request.lost().isPresent()
                         ? new TreeSet<>(List.of(context.self))
                         : context.sites().members(request.site());
+        outsiders = new TreeSet<>(context.members().ids());
+        outsiders.retainAll(context.host.connected());
+        outsiders.removeAll(request.lost().orElse(asked));
+        outsiders.removeIf(node -> context.isIn(request.site(), node));
         current = new Inspect(epoch);
         beganNanos = context.host.nowNanos();
     }
@@ -97,11 +108,21 @@ final class PromotionCoordinator {
                 acceptor.respond(nowNanos, current).ifPresent(reply -> receive(node, reply));
             else if (asksAll || !replies.containsKey(node)) context.send(node, current);
         }
+        if (current instanceof Inspect)
+            awaitedOutsiders().forEach(node -> context.send(node, current));
         if (!hasEnded) advance(nowNanos);
     }
 
+    private List<NodeId> awaitedOutsiders() {
+        return outsiders.stream()
+                .filter(node -> !outsideReports.containsKey(node) && !asked.contains(node))
+                .toList();
+    }
+
     void receive(NodeId from, StandbyMessage.Reply reply) {
-        if (hasEnded || reply.epoch() != epoch || !asked.contains(from)) return;
+        if (hasEnded || reply.epoch() != epoch) return;
+        if (outsiders.contains(from)) outsideReports.put(from, reply.report());
+        if (!asked.contains(from)) return;
         PromotionState its = reply.state();
         if (ballot.filter(its::forbids).isPresent()) {
             fail(RIVAL + its.promised().orElseThrow().coordinator() + " leads");
@@ -128,11 +149,11 @@ final class PromotionCoordinator {
     private void advance(long nowNanos) {
         long periodNanos = context.config.periodNanos();
         long waitNanos = current instanceof Freeze ? context.sites().timeoutNanos() : 0;
+        boolean isOverdue = nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos;
         // The quorum must include this node, because only the promise on this node's own disk keeps
         // it from reusing a ballot after a restart.
         if (!replies.containsKey(context.self) || !reports().isQuorum()) {
-            if (nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos)
-                fail(whyNoQuorum());
+            if (isOverdue) fail(whyNoQuorum());
             return;
         }
         if (quorumNanos.isEmpty()) quorumNanos = OptionalLong.of(nowNanos);
@@ -140,13 +161,31 @@ final class PromotionCoordinator {
         boolean haveAll = replies.keySet().containsAll(asked);
         switch (current) {
             case Inspect _ -> {
-                if (isLate || (haveAll && answering().isEmpty())) inspected(nowNanos);
+                boolean hasHeardAll = haveAll && awaitedOutsiders().isEmpty();
+                if (!isLate && !(hasHeardAll && answering().isEmpty())) return;
+                // A group that still commits entries may never stop needing transfers.
+                if (isOverdue || !answering().isEmpty() || !requestTransfers()) inspected(nowNanos);
             }
             case Freeze _ -> {
-                if (isLate || haveAll) propose(nowNanos);
+                if (!isLate && !haveAll) return;
+                if (!requestTransfers()) propose(nowNanos);
+                else if (isOverdue) fail("the members are still copying each other's last entries");
             }
             case Accept _ -> finish();
         }
+    }
+
+    /** Has the sources of Paxos groups copy the entries that they lack. False if they lack none. */
+    private boolean requestTransfers() {
+        if (binding().isPresent()) return false;
+        Reports reports = reports();
+        List<GroupLogs.Transfer> transfers = reports.transfers(reports.plan(epoch));
+        for (GroupLogs.Transfer transfer : transfers) {
+            if (transfer.from().equals(context.self)) acceptor.send(transfer.request());
+            else context.send(transfer.from(), transfer.request());
+            askAllNanos = Long.MIN_VALUE;
+        }
+        return !transfers.isEmpty();
     }
 
     private String whyNoQuorum() {
@@ -217,20 +256,38 @@ final class PromotionCoordinator {
     private PromotionRequest.Result outcome() {
         Reports reports = reports();
         PromotionPlan plan = binding().orElseGet(() -> reports.plan(epoch));
-        GroupId last = context.host.directory().last();
+        var estimate = new LossEstimate(reports, plan, directory(), outsideReports);
+        List<KeyspaceLoss> losses = estimate.losses();
+        if (binding().isEmpty() && reports.hasTails(plan))
+            plan = new PromotionPlan(plan.site(), plan.members(), plan.sources(), losses);
         return new PromotionRequest.Result(
                 plan,
                 reports.lagMillis(plan),
                 reports.lastRevisions(plan),
-                reports.torn(plan, group -> group.compareTo(last) <= 0),
-                reports.withoutMajority(plan),
+                losses,
+                estimate.surpluses(),
+                silent(reports),
                 binding().isPresent());
+    }
+
+    /** The directory at the end of group 1's best log. */
+    private Directory directory() {
+        return reports().newest().directory().orElse(context.host.directory());
+    }
+
+    private List<NodeId> silent(Reports reports) {
+        if (request.lost().isEmpty()) return List.of();
+        return reports.newest().members().ids().stream()
+                .filter(node -> !reports.isInSite(node) && !outsideReports.containsKey(node))
+                .filter(node -> !request.lost().get().contains(node))
+                .toList();
     }
 
     /**
      * Whether the promotion may go on. It fails here if its plan would keep only part of a
-     * cross-group transaction, or lose more of a placed group than its lag. Such a plan passes only
-     * if the operator allowed it, or if the site has already agreed on it.
+     * cross-group transaction, lose more of a placed group than its lag, or discard what a
+     * reachable member has. Such a plan passes only if the operator allowed it, or if the site has
+     * already agreed on it.
      */
     private boolean isAllowed(PromotionRequest.Result outcome) {
         if (outcome.wasChosen()) return true;
@@ -244,17 +301,32 @@ final class PromotionCoordinator {
                             : "the site lacks a majority of the replicas of "
                                     + keyspaces(atRisk)
                                     + ": start their members, or use --force");
+        else if (!outcome.surpluses().isEmpty() && !request.isForced())
+            fail(whyAhead(outcome.surpluses()));
         else if (!outcome.torn().isEmpty() && !request.allowsTorn())
             fail(
                     "the promotion would keep only parts of some transactions across "
-                            + keyspaces(outcome.torn())
+                            + String.join(", ", outcome.torn())
                             + ": it needs --allow-torn");
         return !hasEnded;
     }
 
+    private static String whyAhead(List<PromotionRequest.Surplus> surpluses) {
+        String what =
+                surpluses.stream()
+                        .map(its -> its.changes() + " in " + its.keyspace() + " on " + its.member())
+                        .collect(Collectors.joining(", "));
+        String site = surpluses.getFirst().site();
+        return "another site has changes that would be lost ("
+                + what
+                + "): stop the members here and run 'kvctl standby promote "
+                + site
+                + "', or use --force";
+    }
+
     private String keyspaces(SortedSet<GroupId> groups) {
         return groups.stream()
-                .map(group -> StandbyStatus.keyspaceOf(context.host.directory(), group))
+                .map(group -> StandbyStatus.keyspaceOf(directory(), group))
                 .collect(Collectors.joining(", "));
     }
 

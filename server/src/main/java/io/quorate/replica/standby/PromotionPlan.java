@@ -1,7 +1,12 @@
 package io.quorate.replica.standby;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.ForcedMembership;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.JournalRecord;
@@ -13,9 +18,11 @@ import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalCorruptException;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The plan on which the nodes of a standby site agree in order to promote it.
@@ -23,8 +30,18 @@ import java.util.SortedMap;
  * @param members the new membership of every group that is not placed, with the new epoch
  * @param sources for each group that is not lost, the replica whose log survives; empty for a sole
  *     survivor
+ * @param losses what the plan gives up, for group 1 to record; none below cluster version 10
  */
-public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
+public record PromotionPlan(
+        String site,
+        Members members,
+        SortedMap<GroupId, Source> sources,
+        List<KeyspaceLoss> losses) {
+
+    /** A plan that records no losses. */
+    public PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
+        this(site, members, sources, List.of());
+    }
 
     /**
      * The replica whose log survives in a group, and the last index that is kept.
@@ -64,31 +81,46 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
     }
 
     /**
-     * Applies the plan to one group's log, before a voter starts that group. Every voter drops the
-     * entries that it does not know to be committed. The source (the node whose log survives) then
-     * appends the new membership. After a crash, this method may safely run again, as long as the
-     * node has not yet exchanged messages.
+     * Applies the plan to one group's log, before a voter starts that group. The source (the node
+     * whose log survives) commits its entries up to the plan's index, and appends the new
+     * membership. Every other voter drops the entries that it does not know to be committed. After
+     * a crash, this method may safely run again, as long as the node has not yet exchanged
+     * messages.
      *
      * @param self the id of this node's replica in the group
      * @param applied the last entry that the group's state has durably applied
+     * @param copied entries from other replicas, which replace the source's own in their slots
      * @throws IOException also if this node is the source, and has lost the log that it reported
      */
-    public void carryOut(
-            NodeId self, GroupId group, EngineKind engine, Journal journal, LogId applied)
+    void carryOut(
+            NodeId self,
+            GroupId group,
+            EngineKind engine,
+            Journal journal,
+            LogId applied,
+            List<Entry> copied)
             throws IOException, JournalCorruptException {
         GroupId log = group.logOf(self);
         RecoveredState found = journal.recovered(log, applied);
         boolean hasTail = found.tailFollows() || engine == EngineKind.PAXOS;
         long committed = Math.max(applied.index(), hasTail ? found.acceptedRounds().learned() : 0);
         Source source = sources.get(group);
-        List<JournalRecord> records;
+        List<JournalRecord> records = new ArrayList<>();
+        RecoveredState merged = withCopies(found, copied);
         if (source == null || !source.replica.equals(self))
-            records = List.of(new JournalRecord.Truncated(committed + 1));
-        else if (committed == source.index + 1) return;
-        else if (committed == source.index && found.hole().isEmpty())
-            records =
-                    ForcedMembership.records(self, engine, found, membersOf(group), committed + 1);
-        else
+            records.add(new JournalRecord.Truncated(committed + 1));
+        else if (committed > source.index) return;
+        else if (found.hole().isEmpty()
+                && source.index <= (hasTail ? lastBeforeGap(merged, committed) : committed)) {
+            if (!copied.isEmpty()) records.add(new JournalRecord.Written(copied));
+            List<Bytes> commands =
+                    group.isFirst() && !losses.isEmpty()
+                            ? List.of(CommandCodec.encode(new Command.RecordLosses(losses)))
+                            : List.of();
+            records.addAll(
+                    ForcedMembership.records(
+                            self, engine, merged, membersOf(group), source.index + 1, commands));
+        } else
             throw new IOException(
                     "the promotion goes on from entry "
                             + source.index
@@ -97,5 +129,21 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
                             + ", which this node's journal has lost: recover from a lost majority"
                             + " without this member");
         journal.write(List.of(new GroupAppend(log, records)));
+    }
+
+    private static RecoveredState withCopies(RecoveredState found, List<Entry> copied) {
+        SortedMap<Long, Entry> byIndex = new TreeMap<>();
+        found.tail().forEach(entry -> byIndex.put(entry.index(), entry));
+        copied.forEach(entry -> byIndex.put(entry.index(), entry));
+        return found.withTail(List.copyOf(byIndex.values()));
+    }
+
+    private static long lastBeforeGap(RecoveredState found, long committed) {
+        long last = committed;
+        for (LogId skipped : found.skipped().lastOfTerms()) last = Math.max(last, skipped.index());
+        for (Entry entry : found.tail()) {
+            if (entry.index() == last + 1) last++;
+        }
+        return last;
     }
 }

@@ -1,9 +1,13 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogTail;
+import io.quorate.core.engine.Members;
 
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /** What a node checks by itself before it coordinates a promotion or a recovery. */
 record PromotionPreconditions(
@@ -51,6 +55,16 @@ record PromotionPreconditions(
         return context.siteOf(node).filter(site -> !site.equals(request.site())).isPresent();
     }
 
+    /** The membership in force, and those of group 1's uncommitted entries. */
+    private Stream<Members> memberships() {
+        return Stream.concat(
+                Stream.of(context.members()),
+                context.first().engine().tail().entries().stream()
+                        .map(LogTail.Accepted::entry)
+                        .filter(entry -> entry.kind() == Entry.Kind.MEMBERSHIP)
+                        .map(Members::of));
+    }
+
     private Optional<String> whyNoRecovery(SortedSet<NodeId> lost) {
         if (!context.host.directory().usesPlacement())
             return Optional.of("the cluster has no placed groups: use 'kvd --sole-survivor'");
@@ -63,7 +77,7 @@ record PromotionPreconditions(
                             + request.site()
                             + "'");
         for (NodeId node : lost) {
-            if (context.members().find(node).isEmpty() && !context.members().isRemoved(node))
+            if (memberships().noneMatch(its -> its.find(node).isPresent() || its.isRemoved(node)))
                 return Optional.of(node + " is not a member");
             if (context.host.reports().isUp(node))
                 return Optional.of(node + " still answers: stop it, or do not name it as lost");

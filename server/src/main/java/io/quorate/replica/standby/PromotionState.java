@@ -1,9 +1,20 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.Members;
+import io.quorate.replica.journal.Journal;
+import io.quorate.replica.journal.JournalCorruptException;
 
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -13,12 +24,28 @@ import java.util.TreeMap;
  * @param isCut whether the node has truncated its logs as that plan requires
  * @param promised its Paxos promise for the next promotion; while it has one, its logs are frozen
  * @param vote the plan that it has accepted for the next promotion
+ * @param copied entries of Paxos groups that it has copied from other nodes, and would keep as a
+ *     source. They enter its journal when it carries out the plan
  */
 public record PromotionState(
         Optional<PromotionPlan> plan,
         boolean isCut,
         Optional<Ballot> promised,
-        Optional<Vote> vote) {
+        Optional<Vote> vote,
+        SortedMap<GroupId, List<LogTail.Accepted>> copied) {
+
+    /** A state without copied entries. */
+    public PromotionState(
+            Optional<PromotionPlan> plan,
+            boolean isCut,
+            Optional<Ballot> promised,
+            Optional<Vote> vote) {
+        this(plan, isCut, promised, vote, Collections.emptySortedMap());
+    }
+
+    PromotionState withCopied(SortedMap<GroupId, List<LogTail.Accepted>> entries) {
+        return new PromotionState(plan, isCut, promised, vote, entries);
+    }
 
     /** The state of a node that knows of no promotion. */
     public static final PromotionState NONE =
@@ -54,6 +81,38 @@ public record PromotionState(
         return plan.filter(its -> !isCut && its.includes(self));
     }
 
+    /**
+     * Changes a group's log as the chosen plan requires, if that is still to do. Call it before
+     * every start of a replica from the journal.
+     *
+     * @param self the id of this node's replica in the group
+     * @param applied the last entry that the group's state has durably applied
+     */
+    public void carryOut(
+            NodeId self, GroupId group, EngineKind engine, Journal journal, LogId applied)
+            throws IOException, JournalCorruptException {
+        if (pending(self.node()).isPresent()) {
+            List<Entry> entries =
+                    copied.getOrDefault(group, List.of()).stream()
+                            .map(LogTail.Accepted::entry)
+                            .toList();
+            plan.orElseThrow().carryOut(self, group, engine, journal, applied, entries);
+        } else if (beginsEmpty(self, group)
+                && journal.recovered(group.logOf(self), applied).hole().isEmpty()) {
+            plan.orElseThrow().carryOut(self, group, engine, journal, applied, List.of());
+        }
+    }
+
+    /**
+     * Whether the plan lets a group go on from this replica's empty log. If the kept tail of group
+     * 1 creates the group, the replica is opened only after the other logs were cut.
+     */
+    boolean beginsEmpty(NodeId self, GroupId group) {
+        return plan.map(its -> its.sources().get(group))
+                .filter(source -> source.replica().equals(self) && source.index() == 0)
+                .isPresent();
+    }
+
     /** This state after the node has truncated its logs as the {@link #pending} plan requires. */
     public PromotionState cut() {
         return new PromotionState(plan, true, promised, vote);
@@ -80,12 +139,15 @@ public record PromotionState(
     }
 
     PromotionState promise(Ballot ballot) {
-        return forbids(ballot) ? this : new PromotionState(plan, isCut, Optional.of(ballot), vote);
+        return forbids(ballot)
+                ? this
+                : new PromotionState(plan, isCut, Optional.of(ballot), vote, copied);
     }
 
     PromotionState accept(Vote asked) {
         return forbids(asked.ballot)
                 ? this
-                : new PromotionState(plan, isCut, Optional.of(asked.ballot), Optional.of(asked));
+                : new PromotionState(
+                        plan, isCut, Optional.of(asked.ballot), Optional.of(asked), copied);
     }
 }

@@ -2,9 +2,11 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.command.TxnId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.state.txn.TxnTable;
 
 import java.util.ArrayList;
@@ -29,29 +31,38 @@ import java.util.stream.Stream;
 record Reports(
         String site, Optional<SortedSet<NodeId>> lost, SortedMap<NodeId, NodeReport> byNode) {
 
-    /**
-     * The report of the node with the highest applied index in the metadata group. That group's log
-     * assigns members to sites, so this report has the newest assignments.
-     */
-    private NodeReport newest() {
-        return byNode.get(longest(GroupId.FIRST, byNode.keySet()));
+    /** The report of the node whose log of the metadata group is best. */
+    NodeReport newest() {
+        return byNode.get(logs(GroupId.FIRST).best(byNode.keySet()));
     }
 
-    private NodeId longest(GroupId group, Collection<NodeId> replicas) {
+    GroupLogs logs(GroupId group) {
+        return new GroupLogs(group, byNode);
+    }
+
+    /**
+     * The newest assignment of members to sites. A promotion takes a committed one, because the
+     * majorities of two uncommitted ones need not intersect. A recovery needs no majority.
+     */
+    private Sites sites() {
+        Optional<Directory> last = lost.flatMap(_ -> newest().directory());
+        if (last.isPresent()) return last.get().sites();
         return Collections.max(
-                replicas, Comparator.comparingLong(id -> byNode.get(id.node()).index(group)));
+                        byNode.values(),
+                        Comparator.comparingLong(its -> its.applied(GroupId.FIRST)))
+                .sites();
     }
 
     /** Whether a node is in the site. A recovery also counts those whose site is not recorded. */
-    private boolean isInSite(NodeId node) {
-        String recorded = newest().sites().of(node);
+    boolean isInSite(NodeId node) {
+        String recorded = sites().of(node);
         return recorded.isEmpty() ? lost.isPresent() : recorded.equals(site);
     }
 
     /** The members of the site to promote, according to the newest of the nodes' reports. */
     SortedSet<NodeId> electorate() {
         if (byNode.isEmpty()) return new TreeSet<>();
-        if (lost.isEmpty()) return newest().sites().members(site);
+        if (lost.isEmpty()) return sites().members(site);
         var left = new TreeSet<>(newest().members().ids());
         left.removeIf(node -> !isInSite(node) || lost.get().contains(node));
         return left;
@@ -65,7 +76,7 @@ record Reports(
         if (byNode.isEmpty() || voters().isEmpty()) return false;
         return lost.isPresent()
                 ? byNode.keySet().containsAll(electorate())
-                : newest().sites().isMajority(site, byNode::containsKey);
+                : sites().isMajority(site, byNode::containsKey);
     }
 
     /** The voters after the promotion: the site's current members that have sent a report. */
@@ -76,12 +87,16 @@ record Reports(
         return voters;
     }
 
-    /** Builds the plan, in which each group continues from the replica with the longest log. */
+    /** Builds the plan, in which each group continues from the replica with the best log. */
     PromotionPlan plan(long epoch) {
         SortedSet<NodeId> voters = voters();
-        NodeReport first = byNode.get(longest(GroupId.FIRST, voters));
+        NodeReport first = byNode.get(logs(GroupId.FIRST).best(voters));
         SortedMap<GroupId, PromotionPlan.Source> sources = new TreeMap<>();
-        for (GroupId group : first.groups().keySet()) {
+        Collection<GroupId> groups =
+                first.directory()
+                        .map(StandbyContext::groupsOf)
+                        .orElse(List.copyOf(first.groups().keySet()));
+        for (GroupId group : groups) {
             if (!first.placed().containsKey(group))
                 sources.put(group, source(group, voters, Optional.empty()));
         }
@@ -150,8 +165,32 @@ record Reports(
 
     private PromotionPlan.Source source(
             GroupId group, Collection<NodeId> replicas, Optional<Members> placed) {
-        NodeId replica = longest(group, replicas);
-        return new PromotionPlan.Source(replica, byNode.get(replica.node()).index(group), placed);
+        NodeId replica = logs(group).best(replicas);
+        // No node holds a group that an uncommitted entry creates.
+        long index = Math.max(0, byNode.get(replica.node()).index(group));
+        return new PromotionPlan.Source(replica, index, placed);
+    }
+
+    /** Whether the log that a plan keeps of group 1 has reached cluster version 10. */
+    boolean hasTails(PromotionPlan plan) {
+        return byNode.get(plan.sources().get(GroupId.FIRST).replica()).directory().isPresent();
+    }
+
+    /** The entries that the plan's sources must copy next, at most one range for each group. */
+    List<GroupLogs.Transfer> transfers(PromotionPlan plan) {
+        List<GroupLogs.Transfer> transfers = new ArrayList<>();
+        plan.sources()
+                .forEach(
+                        (group, source) -> {
+                            List<NodeId> holders =
+                                    plan.members().ids().stream()
+                                            .map(node -> byNode.get(node).replica(node, group))
+                                            .toList();
+                            logs(group)
+                                    .missing(source.replica(), holders, plan.epoch())
+                                    .ifPresent(transfers::add);
+                        });
+        return transfers;
     }
 
     /** The placed groups in which a plan does not rest on a majority of the site's replicas. */

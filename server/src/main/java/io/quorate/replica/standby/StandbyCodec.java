@@ -3,7 +3,9 @@ package io.quorate.replica.standby;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.TxnCodec;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
@@ -30,6 +32,11 @@ public final class StandbyCodec {
     private static final int FREEZE = 5;
     private static final int ACCEPT = 6;
     private static final int REPLY = 7;
+    private static final int SEND_TAIL = 8;
+    private static final int TAIL_ENTRIES = 9;
+
+    /** Stands before a plan that has losses, in the place of its site. It is no site's name. */
+    private static final String WITH_LOSSES = "+";
 
     /** The limit on a decoded list: more than a cluster's groups or open transactions. */
     private static final int ELEMENTS_MAX = 1 << 16;
@@ -46,6 +53,14 @@ public final class StandbyCodec {
             case StandbyMessage.Freeze it ->
                     write(to.unsignedByte(FREEZE).varint(it.epoch()), it.ballot());
             case StandbyMessage.Accept it -> write(to.unsignedByte(ACCEPT), it.vote());
+            case StandbyMessage.SendTail it -> {
+                to.unsignedByte(SEND_TAIL).varint(it.epoch()).varint(it.group().value());
+                to.varint(it.from()).varint(it.to()).node(it.receiver());
+            }
+            case StandbyMessage.TailEntries it -> {
+                to.unsignedByte(TAIL_ENTRIES).varint(it.epoch()).varint(it.group().value());
+                TailCodec.write(to, it.entries());
+            }
             case StandbyMessage.Reply it -> write(to.unsignedByte(REPLY), it);
         }
         return to.done();
@@ -66,6 +81,16 @@ public final class StandbyCodec {
             case FREEZE -> new StandbyMessage.Freeze(from.varint(), ballot(from));
             case ACCEPT -> new StandbyMessage.Accept(vote(from));
             case REPLY -> reply(from);
+            case SEND_TAIL ->
+                    new StandbyMessage.SendTail(
+                            from.varint(),
+                            CommandCodec.group(from),
+                            from.varint(),
+                            from.varint(),
+                            from.node());
+            case TAIL_ENTRIES ->
+                    new StandbyMessage.TailEntries(
+                            from.varint(), CommandCodec.group(from), TailCodec.entries(from));
             default -> throw from.malformed("is of the unknown kind " + kind);
         };
     }
@@ -73,12 +98,20 @@ public final class StandbyCodec {
     public static Bytes encode(PromotionState state) {
         var to = new RowWriter(256);
         write(to, state);
+        if (!state.copied().isEmpty()) write(to, state.copied(), its -> TailCodec.write(to, its));
         return to.done();
     }
 
     /** Decodes a promotion state from untrusted bytes; empty if they are malformed. */
     public static Optional<PromotionState> state(Bytes bytes) {
-        return RowReader.untrusted(bytes, StandbyCodec::state);
+        return RowReader.untrusted(bytes, StandbyCodec::storedState);
+    }
+
+    private static PromotionState storedState(RowReader from) {
+        PromotionState state = state(from);
+        return from.isAtEnd()
+                ? state
+                : state.withCopied(byGroup(from, () -> TailCodec.entries(from)));
     }
 
     private static void write(RowWriter to, StandbyMessage.Heartbeat it) {
@@ -116,13 +149,22 @@ public final class StandbyCodec {
         write(to, it.report().groups(), cut -> write(to, cut));
         write(to, it.isFinal());
         write(to.list(it.answering(), to::node), it.isBusy());
-        if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
-        if (!it.report().placed().isEmpty()) write(to, it.report().placed(), set -> set.write(to));
-        if (!it.report().removed().isEmpty())
-            write(to, it.report().removed(), ids -> to.list(ids, to::node));
+        NodeReport report = it.report();
+        boolean hasTails = report.directory().isPresent();
+        boolean hasRemoved = hasTails || !report.removed().isEmpty();
+        boolean hasPlaced = hasRemoved || !report.placed().isEmpty();
+        if (hasPlaced || !report.revisions().isEmpty()) write(to, report.revisions(), to::varint);
+        if (hasPlaced) write(to, report.placed(), set -> set.write(to));
+        if (hasRemoved) write(to, report.removed(), ids -> to.list(ids, to::node));
+        if (!hasTails) return;
+        write(to, report.tails(), tail -> TailCodec.write(to, tail));
+        to.raw(report.directory().get().encode());
     }
 
-    /** Decodes a reply. Below cluster version 9, a reply ends before the revisions. */
+    /**
+     * Decodes a reply. Below cluster version 9, a reply ends before the revisions, and below
+     * version 10 before the tails.
+     */
     private static StandbyMessage.Reply reply(RowReader from) {
         long epoch = from.varint();
         PromotionState state = state(from);
@@ -140,7 +182,12 @@ public final class StandbyCodec {
                 from.isAtEnd()
                         ? new TreeMap<>()
                         : byGroup(from, () -> from.list(ELEMENTS_MAX, from::node));
-        var report = new NodeReport(sites, members, cuts, revisions, placed, removed);
+        SortedMap<GroupId, TailSummary> tails =
+                from.isAtEnd() ? new TreeMap<>() : byGroup(from, () -> TailCodec.summary(from));
+        Optional<Directory> directory =
+                from.isAtEnd() ? Optional.empty() : Optional.of(Directory.read(from));
+        var report =
+                new NodeReport(sites, members, cuts, revisions, placed, removed, tails, directory);
         return new StandbyMessage.Reply(epoch, state, report, isFinal, answering, isBusy);
     }
 
@@ -201,6 +248,8 @@ public final class StandbyCodec {
     }
 
     private static void write(RowWriter to, PromotionPlan plan) {
+        if (!plan.losses().isEmpty())
+            to.text(WITH_LOSSES).list(plan.losses(), loss -> loss.write(to));
         to.text(plan.site()).sized(plan.members().encode());
         write(to, plan.sources(), source -> write(to, source));
     }
@@ -222,7 +271,13 @@ public final class StandbyCodec {
     }
 
     private static PromotionPlan plan(RowReader from) {
-        return new PromotionPlan(from.text(), members(from), byGroup(from, () -> source(from)));
+        String site = from.text();
+        List<KeyspaceLoss> losses = List.of();
+        if (site.equals(WITH_LOSSES)) {
+            losses = from.list(ELEMENTS_MAX, () -> KeyspaceLoss.read(from));
+            site = from.text();
+        }
+        return new PromotionPlan(site, members(from), byGroup(from, () -> source(from)), losses);
     }
 
     private static Members members(RowReader from) {

@@ -2,6 +2,7 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.MembershipChange;
@@ -20,6 +21,7 @@ import io.quorate.replica.node.Mailboxes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -182,6 +184,7 @@ public final class StandbyDriver {
     private void tick(long nowNanos) {
         tickNanos = Alarm.nextMultiple(nowNanos, context.config.periodNanos() / TICKS_PER_PERIOD);
         areSitesUsed = recorder.areSitesUsed() || acceptor.promotedEpoch() > 0 || !isActive;
+        acceptor.tick(nowNanos);
         promotion.ifPresent(coordinator -> coordinator.tick(nowNanos));
         promotion = promotion.filter(coordinator -> !coordinator.hasEnded());
         updateSite(nowNanos);
@@ -284,6 +287,8 @@ public final class StandbyDriver {
                 if (monitor.receive(now, from, heartbeat)) greet(now, from);
             }
             case StandbyMessage.Promoted(PromotionPlan plan) -> acceptor.learn(plan);
+            case StandbyMessage.SendTail asked -> acceptor.send(asked);
+            case StandbyMessage.TailEntries sent -> acceptor.receive(sent);
             case StandbyMessage.Request request ->
                     acceptor.respond(now, request).ifPresent(reply -> context.send(from, reply));
             case StandbyMessage.Reply reply ->
@@ -305,6 +310,11 @@ public final class StandbyDriver {
     /** Whether a peer is in another site. */
     public boolean isFar(NodeId peer) {
         return site.far().containsKey(peer);
+    }
+
+    /** What recoveries and promotions gave up, by the epochs that they began. */
+    public SortedMap<Long, List<KeyspaceLoss>> losses() {
+        return context.groups.isEmpty() ? new TreeMap<>() : context.first().state().losses();
     }
 
     /** The name of this node's site. */

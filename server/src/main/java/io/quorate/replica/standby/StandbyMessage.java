@@ -2,6 +2,7 @@ package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.PeerMessage;
 
 import java.util.List;
@@ -73,6 +74,23 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** Announces the chosen promotion plan. The new voters apply it; all other nodes are fenced. */
     record Promoted(PromotionPlan plan) implements StandbyMessage {}
 
+    /**
+     * Asks a node to send the entries of a Paxos group between two indexes to the node whose log is
+     * to go on. Exists since cluster version 10.
+     */
+    record SendTail(long epoch, GroupId group, long from, long to, NodeId receiver)
+            implements StandbyMessage {}
+
+    /** The first of the entries that a {@link SendTail} asks for. */
+    record TailEntries(long epoch, GroupId group, List<LogTail.Accepted> entries)
+            implements StandbyMessage {
+
+        @Override
+        public int bytes() {
+            return 32 + entries.stream().mapToInt(its -> its.entry().bytes()).sum();
+        }
+    }
+
     /** What the coordinator of a promotion asks of the nodes of its site. */
     sealed interface Request extends StandbyMessage {
 
@@ -102,8 +120,8 @@ public sealed interface StandbyMessage extends PeerMessage {
      * The response to each {@link Request}.
      *
      * @param state the promotion state on the sender's disk
-     * @param isFinal whether the sender has frozen its logs, its report can no longer change, and
-     *     the leases that it granted have expired
+     * @param isFinal whether the sender has frozen its logs, only {@link TailEntries} can change
+     *     its report, and the leases that it granted have expired
      * @param answering the voters of other sites that the sender has heard from recently
      * @param isBusy whether the sender has promised a ballot to a promotion coordinator that was
      *     recently active
@@ -121,6 +139,11 @@ public sealed interface StandbyMessage extends PeerMessage {
         public int bytes() {
             return 512
                     + 64 * report.placed().size()
+                    + 128 * report.directory().map(its -> its.locations().size()).orElse(0)
+                    + 32
+                            * report.tails().values().stream()
+                                    .mapToInt(its -> 1 + its.runs().size())
+                                    .sum()
                     + 16 * report.removed().values().stream().mapToInt(List::size).sum()
                     + report.groups().values().stream().mapToInt(NodeReport.Cut::bytes).sum();
         }

@@ -104,6 +104,15 @@ final class PromotionReportsTest {
     }
 
     @Test
+    void aPromotionWaitsForAMajorityOfTheSite() {
+        report(W1, 9, 5, W1, W2, W3);
+        assertFalse(promotion().isQuorum());
+
+        report(W2, 9, 5, W1, W2, W3);
+        assertTrue(promotion().isQuorum());
+    }
+
+    @Test
     void aRecoveryWaitsForEveryMemberThatIsNotLost() {
         report(W1, 9, 5, W1, W2, W3);
         report(W2, 9, 5, W1, W2, W3);

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.KeyspaceLoss;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
@@ -60,6 +63,21 @@ class StandbyCodecTest {
                         ofGroupOne(5L)),
                 new StandbyMessage.Delivered(),
                 new StandbyMessage.Promoted(PLAN),
+                new StandbyMessage.Promoted(
+                        new PromotionPlan(
+                                "west",
+                                PLAN.members(),
+                                PLAN.sources(),
+                                List.of(
+                                        new KeyspaceLoss(
+                                                "a",
+                                                KeyspaceLoss.Extent.MINORITY,
+                                                Optional.of(3L),
+                                                true,
+                                                2)))),
+                new StandbyMessage.SendTail(1, GroupId.FIRST, 4, 6, WEST),
+                new StandbyMessage.TailEntries(
+                        1, GroupId.FIRST, List.of(new LogTail.Accepted(Entry.noOp(2, 4), 3))),
                 new StandbyMessage.Inspect(1),
                 new StandbyMessage.Freeze(1, VOTE.ballot()),
                 new StandbyMessage.Accept(VOTE),

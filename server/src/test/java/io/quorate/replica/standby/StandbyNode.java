@@ -7,10 +7,12 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.placement.Sites;
@@ -65,6 +67,15 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     /** What has reached its replica. */
     final List<ReplicaInput> inputs = new ArrayList<>();
 
+    /** Its uncommitted entries that are in memory. */
+    LogTail tail = new LogTail(EngineKind.RAFT, List.of());
+
+    /** Those that only its journal has. */
+    List<Entry> unloaded = List.of();
+
+    /** What it has stored last. */
+    PromotionState stored;
+
     long durableCommit;
     boolean hasSpace = true;
     boolean isRemoved;
@@ -72,6 +83,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     StandbyNode(NodeId id, PromotionState stored) {
         this.id = id;
+        this.stored = stored;
         apply(
                 Entry.command(
                         1,
@@ -90,7 +102,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
         driver.register(GroupId.FIRST, id, this, state, this);
     }
 
-    private void apply(Entry entry) {
+    void apply(Entry entry) {
         assertEquals(1, state.apply(List.of(entry)).orElseThrow().size());
     }
 
@@ -168,6 +180,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     @Override
     public void store(PromotionState next, Runnable whenDurable) {
+        stored = next;
         whenDurable.run();
     }
 
@@ -197,6 +210,16 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     @Override
     public long lastIndex() {
         return commitIndex();
+    }
+
+    @Override
+    public LogTail tail() {
+        return tail;
+    }
+
+    @Override
+    public List<Entry> pollLog(long from, long to) {
+        return unloaded.stream().filter(entry -> entry.index() == from).toList();
     }
 
     @Override

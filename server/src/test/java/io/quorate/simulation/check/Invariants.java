@@ -331,6 +331,11 @@ public final class Invariants {
                 .allMatch(each -> protocol.isDurable(node, each));
     }
 
+    /** Whether a crash would leave a node the committed entry at an index. */
+    public boolean holdsEntry(int host, long index) {
+        return protocol.holdsCommitted(replicaOn(host), index, ledger.chainAt(index));
+    }
+
     /** A process has ended. */
     public void ended(int host) {
         int node = replicaOn(host);

@@ -168,6 +168,11 @@ final class PaxosInvariants implements ProtocolInvariants, RequiredQuorums {
     }
 
     @Override
+    public boolean holdsCommitted(int node, long index, long chain) {
+        return isDurable(node, index);
+    }
+
+    @Override
     public boolean isDurable(int node, long index) {
         return nodes.get(node).holdsChosen(index);
     }

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks the history of a promoted site. There is one plan. Each group goes on from a prefix of its
- * old history, which has all that a frozen node knew. All nodes agree on what follows, and no
- * revision has two meanings.
+ * Checks the history of a promoted site. There is one plan. Each group goes on from a log that has
+ * all that a frozen node knew, and may end with entries that the old history lacks. All nodes agree
+ * on what follows, and no later revision has two meanings.
  */
 public final class PromotionCheck {
 
@@ -38,12 +38,14 @@ public final class PromotionCheck {
     private final Map<Position, Digest> digests = new HashMap<>();
     private Optional<PromotionPlan> plan = Optional.empty();
     private final Set<NodeId> frozen = new TreeSet<>();
+    private final KeptWritesCheck kept;
     private boolean hasBegun;
     private boolean needsMajority = true;
 
     public PromotionCheck(SimulatedGroups groups, SimulatedCluster cluster) {
         this.groups = groups;
         this.cluster = cluster;
+        kept = new KeptWritesCheck(groups, cluster);
     }
 
     /** The plan, once any node has stored it as chosen. */
@@ -67,7 +69,10 @@ public final class PromotionCheck {
 
     /** A node has stored its part in a promotion. */
     public void stored(SimulatedHost host, PromotionState state) {
-        if (state.promised().isPresent()) frozen.add(host.id());
+        if (state.promised().isPresent()) {
+            frozen.add(host.id());
+            kept.frozen(host);
+        }
         if (needsMajority) state.vote().ifPresent(this::requireFrozenMajority);
         if (state.plan().isEmpty()) return;
         if (plan.isEmpty()) chosen(state.plan().get());
@@ -106,14 +111,10 @@ public final class PromotionCheck {
 
     private void chosen(PromotionPlan first) {
         plan = Optional.of(first);
+        kept.chosen(first);
         first.sources()
                 .forEach(
                         (group, source) -> {
-                            InvariantViolation.require(
-                                    source.index() <= groups.of(group).world().history().applied(),
-                                    "%s goes on from %s, which nobody has applied",
-                                    group,
-                                    source);
                             for (NodeId voter : first.membersOf(group).ids()) {
                                 long known =
                                         cluster.host(voter.node())
@@ -138,6 +139,18 @@ public final class PromotionCheck {
         return source == null ? Long.MAX_VALUE : source.index();
     }
 
+    /** Whether the old history has the same entries as the new one, up to an index. */
+    public boolean isShared(GroupId group, long index) {
+        CommittedHistory old = groups.of(group).world().history();
+        return index <= old.applied()
+                && entries.entrySet().stream()
+                        .filter(
+                                its ->
+                                        its.getKey().group.equals(group)
+                                                && its.getKey().index <= index)
+                        .allMatch(its -> its.getValue().term() == old.termAt(its.getKey().index));
+    }
+
     /** A node with an old directory still opens a replica that the newest one has retired. */
     private boolean isLeftOut(GroupId group, NodeId replica) {
         PromotionPlan.Source source = plan.orElseThrow().sources().get(group);
@@ -159,6 +172,7 @@ public final class PromotionCheck {
                     entry,
                     group,
                     before);
+            kept.applies(group, entry);
             if (entry.index() > cut(group) && entry.kind() == Entry.Kind.COMMAND)
                 InvariantViolation.require(
                         !(CommandCodec.decode(entry.payload()) instanceof Command.Once),
@@ -186,6 +200,7 @@ public final class PromotionCheck {
         long index = state.applied().index();
         CommittedHistory old = groups.of(group).world().history();
         if (index <= cut(group)) {
+            if (!isShared(group, index)) return;
             InvariantViolation.require(
                     state.revision() == old.revisionAt(index),
                     "%s has another revision at %d of %s than the old site",

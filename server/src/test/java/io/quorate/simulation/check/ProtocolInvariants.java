@@ -49,6 +49,9 @@ interface ProtocolInvariants {
     /** Whether a crash would leave the committed entry at an index. */
     boolean isDurable(int node, long index);
 
+    /** Whether a crash would leave a node the committed entry at an index, which has this chain. */
+    boolean holdsCommitted(int node, long index, long chain);
+
     /** A node has come to lead. */
     void elected(int node);
 

@@ -116,6 +116,11 @@ final class RaftInvariants implements ProtocolInvariants {
     }
 
     @Override
+    public boolean holdsCommitted(int node, long index, long chain) {
+        return nodes.get(node).log.isDurable(index, chain);
+    }
+
+    @Override
     public boolean isDurable(int node, long index) {
         ObservedLog log = nodes.get(node).log;
         return log.isDurable(index, log.chainAt(index));

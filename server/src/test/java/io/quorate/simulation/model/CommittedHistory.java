@@ -33,6 +33,10 @@ public final class CommittedHistory {
     private long[] compacted = new long[1 << 10];
     private long applied;
     private long held;
+
+    /** The terms of the applied entries, by the index at which each run of one term begins. */
+    private final TreeMap<Long, Long> terms = new TreeMap<>(Map.of(0L, 0L));
+
     private final StateModel state;
     private final Map<LogId, Command> commands = new LinkedHashMap<>();
     private RestoreGap gap = RestoreGap.NONE;
@@ -118,6 +122,11 @@ public final class CommittedHistory {
         return revisions[dense(index)];
     }
 
+    /** The term of an applied entry. */
+    public long termAt(long index) {
+        return terms.floorEntry(index).getValue();
+    }
+
     /** The first revision that can be read of a state which has applied up to an index. */
     public long compactedAt(long index) {
         InvariantViolation.require(
@@ -172,6 +181,7 @@ public final class CommittedHistory {
             compacted = Arrays.copyOf(compacted, 2 * compacted.length);
         }
         applied = index;
+        if (terms.lastEntry().getValue() != entry.term()) terms.put(index, entry.term());
         switch (entry.kind()) {
             case NO_OP -> {}
             case MEMBERSHIP -> state.membersAre(Members.of(entry));

@@ -208,8 +208,9 @@ public final class SimulatedGroupHost {
         Optional<PromotionPlan> plan = host.storage().promotion().pending(host.id());
         Log log =
                 (group, id, applied, members) -> {
-                    if (plan.isPresent())
-                        plan.get()
+                    if (groups.all().stream().anyMatch(its -> its.id().equals(group)))
+                        host.storage()
+                                .promotion()
                                 .carryOut(
                                         id,
                                         group,

@@ -4,6 +4,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LeadershipCheck;
@@ -40,6 +41,7 @@ import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -248,6 +250,11 @@ public final class SimulatedReplica
     @Override
     public boolean isFrozen() {
         return replica.isFrozen();
+    }
+
+    @Override
+    public List<Entry> pollLog(long from, long to) {
+        return replica.pollLog(from, to);
     }
 
     @Override

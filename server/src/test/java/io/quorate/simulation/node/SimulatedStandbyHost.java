@@ -13,6 +13,7 @@ import io.quorate.replica.standby.Relayed;
 import io.quorate.replica.standby.StandbyConfig;
 import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.standby.StandbyHost;
+import io.quorate.simulation.PlacementPlan;
 import io.quorate.simulation.StandbyPlan;
 import io.quorate.simulation.world.SimulatedGroups;
 import io.quorate.simulation.world.Situation;
@@ -83,7 +84,8 @@ record SimulatedStandbyHost(
     @Override
     public Map<NodeId, String> announcedSites() {
         Map<NodeId, String> sites = new TreeMap<>();
-        if (groups.standby().isPresent())
+        if (groups.standby().isPresent()
+                || groups.placement().filter(PlacementPlan::endsWithRecovery).isPresent())
             connected().forEach(node -> sites.put(node, groups.siteOf(node)));
         return sites;
     }

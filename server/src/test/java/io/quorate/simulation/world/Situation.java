@@ -342,7 +342,8 @@ public enum Situation {
     PROMOTION_ENDED_A_MOVE(false),
     PROMOTION_WAS_FORCED(false),
     CLUSTER_RECOVERED(false),
-    PLACED_GROUP_LOST(false);
+    PLACED_GROUP_LOST(false),
+    RECOVERY_KEPT_A_TAIL(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -394,6 +395,11 @@ public enum Situation {
     /** Those that only seeds with placed groups in two sites meet. */
     public static Set<Situation> ofPlacementInSites() {
         return EnumSet.range(STANDBY_REPLICA_ADDED, PLACED_GROUP_LOST);
+    }
+
+    /** Those that the seeds with a recovery in one site must meet. */
+    public static Set<Situation> ofRecoveries() {
+        return EnumSet.of(CLUSTER_RECOVERED, RECOVERY_KEPT_A_TAIL);
     }
 
     /** Whether a large campaign must meet it. */

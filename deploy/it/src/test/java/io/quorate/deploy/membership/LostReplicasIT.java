@@ -196,6 +196,12 @@ class LostReplicasIT {
                     done.text().endsWith("the members n3, n4, n5; all others are removed\n"),
                     done::toString);
             Eventually.holds(() -> assertLost(kvctl(asked, "get key --keyspace single"), "single"));
+            Eventually.holds(
+                    () -> {
+                        String recorded = kvctl(asked, "standby losses").expect(0).text();
+                        assertTrue(
+                                recorded.matches("(?s).*\n1 +single +- +all keys\n.*"), recorded);
+                    });
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete single"));
             assertHolds(asked, "own");
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete own"));
@@ -260,7 +266,10 @@ class LostReplicasIT {
 
             Eventually.refused(
                     "only a standby site has replicas of gone", () -> kvctl(asked, recover));
-            kvctl(asked, recover + " --force").expect(0);
+            ProgramResult done = kvctl(asked, recover + " --force").expect(0);
+            assertTrue(
+                    done.text().contains("in gone, which the promotion of site west could keep"),
+                    done::toString);
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete gone"));
         }
     }

@@ -2,6 +2,7 @@ package io.quorate.core.paxos.slot;
 
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.OpenSlots;
 
 import java.util.ArrayList;
@@ -60,6 +61,13 @@ public final class SlotWindow {
             if (stored.value().term() >= last.term()) last = stored.value().id();
         }
         return last;
+    }
+
+    /** All values with their rounds, ascending. */
+    public List<LogTail.Accepted> accepted() {
+        return slots.values().stream()
+                .map(stored -> new LogTail.Accepted(stored.value(), stored.round()))
+                .toList();
     }
 
     public void put(StoredValue stored) {

@@ -52,6 +52,7 @@ import java.util.TreeMap;
  *       KeyspaceTable})
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
  *   <li>{@code 'g' 'f'}: the revision at which a group began, if not 0 ({@code InitialState})
+ *   <li>{@code 'g' 'x', epoch}: what a recovery or a promotion gave up ({@code LossLog})
  *   <li>{@code 'g' 'h'}: the size of a history that has a limit ({@code HistoryUsageTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
  *   <li>{@code 'g' 'k'}: the revisions that saves hold ({@code HistoryHoldTable})
