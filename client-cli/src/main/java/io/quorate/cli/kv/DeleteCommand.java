@@ -15,6 +15,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
+import io.quorate.client.Partitioning;
 import io.quorate.client.QuorumOptions;
 import io.quorate.client.RangePage;
 import io.quorate.client.RangePages;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -104,29 +106,70 @@ public final class DeleteCommand extends WriteCommand {
             var all = Stream.concat(Stream.of(first), more.stream().map(Subcommand::bytes));
             return deleteAll(store, all.distinct().toList());
         }
-        if (isAtomic && partitions().filter(its -> !its.areTogether(unwanted)).isPresent())
+        if (!(unwanted instanceof Keys.Range range)) return report(store.delete(unwanted));
+        Optional<Partitioning> spanned = partitions().filter(its -> !its.areTogether(range));
+        if (spanned.isPresent() && isAtomic)
             throw usageError(
                     "--atomic needs keys with one partition key:"
                             + " a delete across partitions is done in one after the other");
+        // The cluster refuses a fence across partitions, before it deletes anything.
+        if (spanned.isPresent() && !isGiven("--fence"))
+            return deleteInParts(count -> deletePartitions(store, range, spanned.get(), count));
         try {
-            return report(store.delete(unwanted));
+            return report(store.delete(range));
         } catch (KvException why) {
-            if (isAtomic || !(unwanted instanceof Keys.Range range)) throw why;
-            if (why.reason() == Reason.TOO_LARGE) return deleteInChunks(store, range);
+            if (isAtomic) throw why;
+            if (why.reason() == Reason.TOO_LARGE)
+                return deleteInParts(count -> deleteChunks(store, range, count));
             return deleteInRing(store, ringAfter(why), writes -> deleteRange(store, range, writes));
         }
     }
 
-    private int deleteInChunks(Kv store, Keys.Range range) throws IOException {
+    /**
+     * Deletes keys in several changes, and prints the result.
+     *
+     * @param deletes does the deletes, counts their keys, and returns the header to print
+     */
+    private int deleteInParts(Function<AtomicLong, Header> deletes) throws IOException {
         var count = new AtomicLong();
         Header last;
         try (var _ = ProgressLine.show(streams(), "delete", count::get)) {
-            last = deleteChunks(store, range, count);
+            last = deletes.apply(count);
         } catch (KvException ended) {
             if (count.get() == 0) throw ended;
             return reportPartial(count.get() + " keys are deleted", ended);
         }
         return report(new DeleteResult(last, count.get()));
+    }
+
+    /** Deletes a range in one partition after the other. Returns a header without a revision. */
+    private Header deletePartitions(
+            Kv store, Keys.Range range, Partitioning partitions, AtomicLong count) {
+        List<Header> headers = new ArrayList<>();
+        for (int group : partitions.groups())
+            headers.add(
+                    inPartition(store, group, its -> deleteAtOnceOrInChunks(its, range, count)));
+        Header last = headers.getLast();
+        return new Header(
+                last.clusterId(),
+                last.node(),
+                0,
+                last.epoch(),
+                0,
+                last.level(),
+                partitions.firstGroup(),
+                Optional.empty());
+    }
+
+    private static Header deleteAtOnceOrInChunks(Kv store, Keys.Range range, AtomicLong count) {
+        try {
+            DeleteResult all = store.delete(range);
+            count.addAndGet(all.count());
+            return all.header();
+        } catch (KvException why) {
+            if (why.reason() != Reason.TOO_LARGE) throw why;
+            return deleteChunks(store, range, count);
+        }
     }
 
     /** Deletes a range in atomic chunks, and counts its keys. Returns the last chunk's header. */

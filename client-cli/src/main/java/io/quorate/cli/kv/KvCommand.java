@@ -21,6 +21,7 @@ import picocli.CommandLine.Mixin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** A subcommand that reads or writes keys, in a session if one is named. */
 public abstract class KvCommand extends KeyspaceScopedCommand {
@@ -51,6 +52,18 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         if (!isDescribed) partitions = partitions(client);
         isDescribed = true;
         return partitions;
+    }
+
+    /** Does work in the partition of one group alone, in the session of {@code store} if any. */
+    final <T> T inPartition(Kv store, int group, Function<Kv, T> work) {
+        KvClient partition = client.onlyPartitionIn(group);
+        if (!(store instanceof Session whole)) return work.apply(partition);
+        Session part = partition.session(whole.token()).with(whole.guarantees());
+        try {
+            return work.apply(part);
+        } finally {
+            whole.merge(part.token());
+        }
     }
 
     /**

@@ -194,6 +194,21 @@ class PartitionsIT {
     }
 
     @Test
+    void aRangeThatIsTooLargeInOnePartitionIsDeletedInParts(@TempDir Path directory) {
+        KvClient large = create("large", "--partitions 2 --partition-depth 1 --copies 1");
+        assertEquals(0, partitions("large").of(utf8("a")));
+        assertEquals(1, partitions("large").of(utf8("c")));
+        large.put(utf8("a/small"), Bytes.EMPTY);
+        for (int i = 0; i < 3; i++) large.put(utf8("c/" + i), Bytes.copyOf(new byte[1 << 20]));
+        Path session = directory.resolve("session");
+        assertEquals(
+                "deleted 4 keys\n",
+                kvctl("delete --keyspace large --prefix= --session " + session));
+        assertEquals(List.of(), keys(large, ALL));
+        assertEquals(3, kvctl("session show " + session).split("in group", -1).length);
+    }
+
+    @Test
     void groupCommandsTakeTheKeyspaceOrNameItsGroups() {
         assertEquals(4, kvctl("group set-copies users 1").lines().count());
         assertRefused("name one of its groups", "group describe users");
