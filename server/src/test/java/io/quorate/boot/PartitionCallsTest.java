@@ -17,10 +17,13 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.Kv;
+import io.quorate.client.KvCache;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Partitioning;
 import io.quorate.client.Partitions;
+import io.quorate.client.Pipeline;
+import io.quorate.client.PutResult;
 import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Session;
@@ -29,6 +32,7 @@ import io.quorate.client.Token;
 import io.quorate.client.Txn;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
+import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.GetRequest;
@@ -50,6 +54,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -239,6 +244,57 @@ final class PartitionCallsTest {
         assertEquals(
                 12, session.delete(new Keys.Range(utf8("session/"), utf8("session0"))).count());
         assertEquals(List.of(), keys(session, RangeQuery.prefix(utf8("session/"))));
+    }
+
+    @Test
+    void aCacheDoesNotGoBackBehindARangeAcrossPartitions() {
+        fill(users, "cached/");
+        try (KvCache cache = users.cache(utf8("cached/10/"), Duration.ofHours(1), 1 << 20)) {
+            cache.range(RangeQuery.prefix(utf8("cached/")));
+            for (Partitions.Partition partition :
+                    client.keyspaces().state("users").partitions().orElseThrow().all())
+                assertEquals(
+                        partition.revision(),
+                        cache.session()
+                                .token()
+                                .floors()
+                                .demand(partition.group(), Set.of(Guarantee.MONOTONIC_READS)));
+        }
+    }
+
+    @Test
+    void aPipelineKeepsItsOrderAcrossPartitions() {
+        List<Bytes> keys = fill(users, "piped/");
+        Partitioning partitions = partitions();
+        Bytes far =
+                keys.stream()
+                        .filter(key -> partitions.of(key) != partitions.of(keys.getFirst()))
+                        .findFirst()
+                        .orElseThrow();
+        Bytes large = Bytes.copyOf(new byte[100_000]);
+        for (KvClient writer : List.of(users, users.exactlyOnce())) {
+            try (Pipeline pipeline = writer.pipeline()) {
+                List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+                for (int i = 0; i < 40; i++) puts.add(pipeline.put(keys.getFirst(), large));
+                for (Bytes key : keys) puts.add(pipeline.put(key, key));
+                pipeline.get(far).join();
+                assertEquals(
+                        keys.getFirst(), users.get(keys.getFirst()).kv().orElseThrow().value());
+                puts.forEach(CompletableFuture::join);
+            }
+        }
+    }
+
+    @Test
+    void aPipelinePerPartitionKeepsTheOrderOfEachKey() {
+        List<Bytes> keys = fill(users, "loaded/");
+        try (Pipeline pipeline = users.pipelinePerPartition()) {
+            List<CompletableFuture<?>> calls = new ArrayList<>();
+            keys.forEach(key -> calls.add(pipeline.delete(key)));
+            keys.forEach(key -> calls.add(pipeline.put(key, key)));
+            calls.forEach(CompletableFuture::join);
+        }
+        assertEquals(keys, keys(users, RangeQuery.prefix(utf8("loaded/"))));
     }
 
     @Test

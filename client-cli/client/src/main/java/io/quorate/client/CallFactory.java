@@ -20,6 +20,7 @@ import io.quorate.client.internal.call.ResponseHandler;
 import io.quorate.client.internal.route.CallKeys;
 import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.client.internal.route.GroupRegistrations;
+import io.quorate.client.internal.route.PipelineOrder;
 import io.quorate.client.internal.route.RoutedCall;
 import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.DeleteRequest;
@@ -42,23 +43,25 @@ import java.util.function.Function;
  *
  * @param registrations if present, each write gets a sequence number and is exactly-once
  * @param pipeline if present, carries all calls that can be pipelined
+ * @param order if present, keeps the pipeline's order across partitions
  */
 record CallFactory(
         ClientContext core,
         ClientMetrics metrics,
         RequestOptions options,
         Optional<GroupRegistrations> registrations,
-        Optional<PipelineStreams> pipeline) {
+        Optional<PipelineStreams> pipeline,
+        Optional<PipelineOrder> order) {
 
     /** The size of the largest request that may be batched with others on one gRPC stream. */
     private static final int SHARED_BYTES_MAX = 64 << 10;
 
-    CallFactory through(PipelineStreams streams) {
-        return new CallFactory(core, metrics, options, registrations, Optional.of(streams));
+    CallFactory through(PipelineStreams streams, Optional<PipelineOrder> kept) {
+        return new CallFactory(core, metrics, options, registrations, Optional.of(streams), kept);
     }
 
     CallFactory with(RequestOptions other, Optional<GroupRegistrations> registered) {
-        return new CallFactory(core, metrics, other, registered, pipeline);
+        return new CallFactory(core, metrics, other, registered, pipeline, order);
     }
 
     /** A factory whose writes replace the values covered by the given causal context. */
@@ -118,8 +121,18 @@ record CallFactory(
     }
 
     LoopTask range(RangeQuery query, Completion<? super RangeResult> completion) {
+        return range(query, token -> {}, completion);
+    }
+
+    /** Creates a range read. Across partitions, {@code revisions} gets those that it shows. */
+    LoopTask range(
+            RangeQuery query,
+            Consumer<Token> revisions,
+            Completion<? super RangeResult> completion) {
         var counting = metrics.<RangeResult>counting(KvGrpc.getRangeMethod(), completion);
-        return RangeCollector.ofKeys(counting).read(this, Requests.range(options, query));
+        return RangeCollector.ofKeys(counting)
+                .withRevisionsTo(revisions)
+                .read(this, Requests.range(options, query));
     }
 
     LoopTask list(ListQuery query, Completion<? super ListResult> completion) {
@@ -171,8 +184,14 @@ record CallFactory(
             CallKind kind,
             KvMethod<Q, R> verb,
             Q request,
-            ResponseHandler<R> caller,
+            ResponseHandler<R> handler,
             Function<GroupLeg, LoopTask> inRing) {
+        // The calls of a pipeline with a fixed group share one stream, which keeps their order.
+        Optional<PipelineOrder.Operation<R>> ordered =
+                order.isPresent() && options.group().isEmpty()
+                        ? Optional.of(order.get().new Operation<>(handler, options.timeoutNanos()))
+                        : Optional.empty();
+        ResponseHandler<R> caller = ordered.isPresent() ? ordered.get() : handler;
         boolean isNumbered = kind == CallKind.WRITE && registrations.isPresent();
         Function<GroupLeg, LoopTask> maker =
                 leg -> {
@@ -182,6 +201,14 @@ record CallFactory(
                     if (pipeline.isEmpty() && leg.group().isRing()) return inRing.apply(leg);
                     return inGroup(leg, kind, verb, request, leg.ending(caller));
                 };
+        if (ordered.isPresent())
+            return lookedUp(
+                            RoutingMode.KNOWN,
+                            keysOf(request),
+                            registrations,
+                            maker,
+                            caller::failed)
+                    .as(ordered.get());
         // Exactly-once writes wait until the client knows the group and has registered with it.
         // Reads in a pipeline wait for that too, so that they do not overtake an earlier write.
         return isNumbered || pipeline.isPresent()

@@ -36,7 +36,7 @@ public final class Digests {
 
     private PreparedCall<DigestComparison> compared() {
         var method = DigestsGrpc.getCompareMethod();
-        var request = CompareDigestsRequest.getDefaultInstance();
+        var request = CompareDigestsRequest.newBuilder().setKnowsPartitions(true).build();
         return client.calls.request(
                 RoutingMode.KNOWN, CallKind.SLOW_LOCAL_READ, method, request, Digests::comparison);
     }

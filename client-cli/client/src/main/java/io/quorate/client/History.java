@@ -60,7 +60,8 @@ public final class History {
     }
 
     private PreparedCall<CompactResult> compacted(long revision) {
-        var request = CompactRequest.newBuilder().setRevision(revision).build();
+        var request =
+                CompactRequest.newBuilder().setRevision(revision).setKnowsPartitions(true).build();
         var method = HistoryGrpc.getCompactMethod();
         return client.calls.request(
                 RoutingMode.CONFIRMED, CallKind.WRITE, method, request, Wire::compacted);

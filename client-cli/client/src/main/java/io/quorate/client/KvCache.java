@@ -7,7 +7,9 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -110,7 +112,10 @@ public final class KvCache implements AutoCloseable {
                         && key.size() <= Limits.KEY_BYTES_MAX
                         && hasStart(key)
                         && isBelowEnd(key);
-        return serve(isCached ? shared.keys().get(key) : Optional.empty(), store -> store.get(key));
+        return serve(
+                isCached ? shared.keys().get(key) : Optional.empty(),
+                store -> store.get(key),
+                revisions -> shared.client().get(key));
     }
 
     /**
@@ -122,7 +127,15 @@ public final class KvCache implements AutoCloseable {
     public RangeResult range(RangeQuery query) {
         return serve(
                 isCached(query) ? shared.keys().range(query) : Optional.empty(),
-                store -> store.range(query));
+                store -> store.range(query),
+                revisions -> latestRange(query, revisions));
+    }
+
+    private RangeResult latestRange(RangeQuery query, Consumer<Token> revisions) {
+        KvClient client = shared.client();
+        return new PreparedCall<RangeResult>(
+                        client.core, end -> client.calls.range(query, revisions, end))
+                .await();
     }
 
     private boolean hasStart(Bytes key) {
@@ -144,7 +157,13 @@ public final class KvCache implements AutoCloseable {
                 && query.revisions().equals(RangeQuery.Revisions.ALL);
     }
 
-    private <T extends CallResult> T serve(Optional<T> cached, Function<Kv, T> read) {
+    /**
+     * @param read makes the read at a revision, or in a session
+     * @param readLatest makes the read linearizably. Across partitions, it passes on the revisions
+     *     that the read shows, which its header lacks
+     */
+    private <T extends CallResult> T serve(
+            Optional<T> cached, Function<Kv, T> read, Function<Consumer<Token>, T> readLatest) {
         boolean isHit =
                 cached.isPresent()
                         && !shared.client().isClosed()
@@ -156,17 +175,19 @@ public final class KvCache implements AutoCloseable {
             session.hasReadCached(cached.get().header());
             return cached.get();
         }
+        var revisions = new AtomicReference<>(Token.NONE);
         T result =
                 shared.keys()
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
-                        .orElseGet(() -> read.apply(shared.client()));
+                        .orElseGet(() -> readLatest.apply(revisions::set));
         // The response may come from another cluster or epoch than the session's token, as after a
         // restore. Then a session that the caller supplied repeats the read, so that the server
         // rejects its token. The cache's own session is reset instead.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
+        session.hasReadPartitions(revisions.get());
         return result;
     }
 

@@ -12,6 +12,7 @@ import io.quorate.client.internal.net.CacheBypassingResolver;
 import io.quorate.client.internal.net.ClientSettings;
 import io.quorate.client.internal.net.HostNames;
 import io.quorate.client.internal.route.GroupRegistrations;
+import io.quorate.client.internal.route.PipelineOrder;
 import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.LineageRequest;
@@ -430,7 +431,15 @@ public final class KvClient implements Kv, AutoCloseable {
 
     /** Opens a {@link Pipeline}, which keeps operations in order. Close it after use. */
     public Pipeline pipeline() {
-        return new Pipeline(calls);
+        return new Pipeline(calls, Optional.of(new PipelineOrder()));
+    }
+
+    /**
+     * Opens a {@link Pipeline} that keeps operations in order only within each partition. All
+     * partitions then work at once, which suits a bulk load. Close it after use.
+     */
+    public Pipeline pipelinePerPartition() {
+        return new Pipeline(calls, Optional.empty());
     }
 
     /**
@@ -771,7 +780,14 @@ public final class KvClient implements Kv, AutoCloseable {
                             metrics::callEnded,
                             metrics::reconnected);
             var core = new ClientContext(settings, tokenSource.flatMap(Authenticator::token));
-            var calls = new CallFactory(core, metrics, options, Optional.empty(), Optional.empty());
+            var calls =
+                    new CallFactory(
+                            core,
+                            metrics,
+                            options,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty());
             return new KvClient(calls, new HeldLeases(), false);
         }
     }

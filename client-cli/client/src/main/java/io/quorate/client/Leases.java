@@ -9,6 +9,7 @@ import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.ListLeasesRequest;
+import io.quorate.v1.RequestContext;
 import io.quorate.v1.RevokeLeaseRequest;
 import io.quorate.v1.TimeToLiveRequest;
 
@@ -106,7 +107,8 @@ public final class Leases {
     /** Lists the ids of the leases that have not ended, ascending. */
     public LeaseList list() {
         var method = LeasesGrpc.getListMethod();
-        var request = ListLeasesRequest.getDefaultInstance();
+        var context = RequestContext.newBuilder().setKnowsPartitions(true);
+        var request = ListLeasesRequest.newBuilder().setContext(context).build();
         return call(CallKind.LINEARIZABLE_READ, method, request, Wire::leases).await();
     }
 

@@ -5,8 +5,10 @@ import io.quorate.client.core.Reason;
 import io.quorate.client.internal.call.ClientContext;
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.call.PipelineStreams;
+import io.quorate.client.internal.route.PipelineOrder;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,10 @@ import java.util.function.Function;
  * other's responses. A get sees every earlier put and no later one, at every consistency level.
  * Operations that wait while the stream is busy are sent as a batch. Simultaneous calls from
  * several threads may take effect in any order.
+ *
+ * <p>In a partitioned keyspace, an operation waits for the responses to all earlier operations in
+ * other partitions. Its timeout then counts from the last response. {@link
+ * KvClient#pipelinePerPartition()} is much faster, and keeps the order only within each partition.
  *
  * <p>If the cluster cannot run an operation now, the client retries it and all later ones until its
  * timeout. If the cluster refuses an operation permanently, only that operation fails.
@@ -69,9 +75,9 @@ public final class Pipeline implements AutoCloseable {
      * Creates a pipeline. An exactly-once client may have only a limited number of unanswered
      * writes. A pipeline uses at most half of them, so that the client can make other writes too.
      */
-    Pipeline(CallFactory client) {
+    Pipeline(CallFactory client, Optional<PipelineOrder> order) {
         this.core = client.core();
-        this.calls = client.through(pipes);
+        this.calls = client.through(pipes, order);
         this.operationsMax =
                 client.registrations().isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
         this.operations = new Semaphore(operationsMax, true);

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.route.RoutedCall;
 import io.quorate.v1.RangeRequest;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * Collects the pages of a range read into one result: the keys, or their count. If the read breaks
@@ -20,6 +23,8 @@ final class RangeCollector<T> implements RangeCall.Sink {
     private final List<KeyValue> kvs = new ArrayList<>();
     private Optional<RangePage> last = Optional.empty();
     private long bytes;
+    private ByteString revisions = ByteString.EMPTY;
+    private Consumer<Token> onRevisions = token -> {};
     private Optional<RoutedCall<RangeCall>> call = Optional.empty();
 
     private RangeCollector(
@@ -45,6 +50,12 @@ final class RangeCollector<T> implements RangeCall.Sink {
                 completion);
     }
 
+    /** Makes a range across partitions pass the revisions that it shows to {@code to}. */
+    RangeCollector<T> withRevisionsTo(Consumer<Token> to) {
+        onRevisions = to;
+        return this;
+    }
+
     /** Creates the call that feeds this collector. Too large a range cancels the call. */
     LoopTask read(CallFactory calls, RangeRequest request) {
         call = Optional.of(calls.pages(request, this));
@@ -55,6 +66,11 @@ final class RangeCollector<T> implements RangeCall.Sink {
     public void begun() {
         kvs.clear();
         bytes = 0;
+    }
+
+    @Override
+    public void revisions(ByteString token) {
+        revisions = token;
     }
 
     @Override
@@ -79,6 +95,7 @@ final class RangeCollector<T> implements RangeCall.Sink {
      */
     @Override
     public void ended() {
+        onRevisions.accept(Token.of(revisions));
         if (isTooLarge()) completion.failed(tooLarge());
         else completion.succeeded(result.apply(last.orElseThrow(), List.copyOf(kvs)));
     }

@@ -67,7 +67,11 @@ public final class RequestOptions {
         this.member = member;
         this.partitionKey = partitionKey;
         this.isInPartition = isInPartition;
-        var asked = RequestContext.newBuilder().setKeyspace(keyspace).setInPartition(isInPartition);
+        var asked =
+                RequestContext.newBuilder()
+                        .setKeyspace(keyspace)
+                        .setInPartition(isInPartition)
+                        .setKnowsPartitions(true);
         ask(asked, consistency(), timeout);
         quorum.ifPresent(asked::setQuorum);
         fence.ifPresent(behind -> asked.setFence(behind.message()));
@@ -81,12 +85,9 @@ public final class RequestOptions {
         } else if (consistency instanceof Consistency.Eventual) {
             context.setLevel(ConsistencyLevel.EVENTUAL);
         } else if (consistency instanceof Consistency.AtRevision at) {
-            context.setLevel(ConsistencyLevel.AT_REVISION)
-                    .setAtRevision(at.revision())
-                    .setKnowsPartitions(true);
+            context.setLevel(ConsistencyLevel.AT_REVISION).setAtRevision(at.revision());
         } else if (consistency instanceof Consistency.InSession session) {
             context.setLevel(ConsistencyLevel.SESSION)
-                    .setKnowsPartitions(true)
                     .setSessionToken(session.token().bytes())
                     .addAllGuarantees(Wire.guarantees(session.guarantees()))
                     .setWaitMs(timeout.toMillis());

@@ -143,6 +143,11 @@ public final class Session implements Kv {
         readAt(header);
     }
 
+    /** Records the revisions that a range across partitions has shown outside this session. */
+    void hasReadPartitions(Token revisions) {
+        floors.updateAndGet(mine -> following(mine, revisions.floors()));
+    }
+
     /** Whether a response comes from another cluster or epoch than the session has seen. */
     boolean isForeignTo(Header header) {
         Floors mine = floors.get();

@@ -218,6 +218,7 @@ public record InternalKeyReader(InternalClient client) {
     static RequestContext now(String keyspace, ReadLevel level) {
         return RequestContext.newBuilder()
                 .setKeyspace(keyspace)
+                .setKnowsPartitions(true)
                 .setLevel(
                         switch (level) {
                             // Unspecified means the strongest level that the keyspace has.

@@ -65,6 +65,7 @@ public final class PartitionRouter implements CallSplitter {
     private final NodeId node;
     private final MergeBudget memory;
     private final MergeBudget parts;
+    private final OldClientCalls oldClients = new OldClientCalls();
     private final LongAdder keysRead = new LongAdder();
 
     /** {@code directory} gives the newest one that this node has seen. */
@@ -142,6 +143,9 @@ public final class PartitionRouter implements CallSplitter {
                     "use kvctl export and import, or kvctl snapshot save");
         RequestContext context = contextOf(request);
         if (context.getAtRevision() != 0) requireKnowledge(context, "a read at a revision");
+        Optional<Consumer<SplitCall<A>>> ofOldClient = oldClients.handler(keyspace, group, request);
+        if (ofOldClient.isPresent())
+            return Optional.of(serving(keyspace.first(), method, ofOldClient.get()));
         // A part of a merged range has its own partition's revision, so no other may serve it.
         if (request instanceof RangeRequest && context.getInPartition()) return Optional.empty();
         BitSet partitions = keyspace.partitioner().ofRequest(request);
@@ -174,23 +178,19 @@ public final class PartitionRouter implements CallSplitter {
             PartitionedKeyspace keyspace, List<GroupId> groups, Object request) {
         return switch (request) {
             case RangeRequest range ->
-                    Optional.of(call -> MergedRanges.begin(typed(call), keyspace, range, keysRead));
+                    Optional.of(
+                            call -> MergedRanges.begin(call.typed(), keyspace, range, keysRead));
             case WatchRequest watch ->
                     Optional.of(
-                            call -> new MergedWatch(typed(call), keyspace, watch).begin(groups));
+                            call -> new MergedWatch(call.typed(), keyspace, watch).begin(groups));
             case DeleteRequest delete ->
-                    Optional.of(call -> MergedCalls.delete(typed(call), keyspace, delete));
+                    Optional.of(call -> MergedCalls.delete(call.typed(), keyspace, delete));
             case DescribeKeyspaceRequest describe ->
-                    Optional.of(call -> MergedCalls.describe(typed(call), keyspace, describe));
+                    Optional.of(call -> MergedCalls.describe(call.typed(), keyspace, describe));
             case AlterKeyspaceRequest alter ->
-                    Optional.of(call -> MergedCalls.alter(typed(call), keyspace, alter));
+                    Optional.of(call -> MergedCalls.alter(call.typed(), keyspace, alter));
             default -> Optional.empty();
         };
-    }
-
-    @SuppressWarnings("unchecked") // The type of a request determines that of its responses.
-    private static <A> SplitCall<A> typed(SplitCall<?> call) {
-        return (SplitCall<A>) call;
     }
 
     private static StatusRuntimeException spansPartitions(

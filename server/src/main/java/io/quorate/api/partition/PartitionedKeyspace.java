@@ -13,6 +13,7 @@ import io.quorate.v1.ResponseHeader;
 import io.quorate.wire.Partitioner;
 
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,10 +73,24 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
                                         .max()
                                         .orElse(0))
                         .setRevisions(token(epoch, revisions));
+        if (!asked.getKnowsPartitions()) nameLowestRevision(header, parts);
         if (asked.getLevel() == ConsistencyLevel.SESSION)
             header.addAllGuarantees(asked.getGuaranteesList())
                     .setSessionToken(read(asked.getSessionToken()).afterReads(epoch, revisions));
         return header.build();
+    }
+
+    /**
+     * Gives a header the lowest revision above 0 of any partition, and that partition's group. An
+     * old client takes revision 0 for a keyspace without keys. Its session can trust this pair.
+     */
+    private static void nameLowestRevision(
+            ResponseHeader.Builder header, List<ResponseHeader> parts) {
+        parts.stream()
+                .filter(part -> part.getRevision() > 0)
+                .min(Comparator.comparingLong(ResponseHeader::getRevision))
+                .ifPresent(
+                        part -> header.setGroup(part.getGroup()).setRevision(part.getRevision()));
     }
 
     static SortedMap<GroupId, Long> revisions(List<ResponseHeader> parts) {

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.api.InnerCalls;
 import io.quorate.api.LocalCall;
+import io.quorate.auth.Permit;
 import io.quorate.call.ApiError;
 import io.quorate.core.engine.GroupId;
 import io.quorate.transport.Responses;
@@ -56,6 +57,11 @@ final class SplitCall<A> {
         client.setOnReadyHandler(this::ready);
     }
 
+    @SuppressWarnings("unchecked") // The type of a request determines that of its responses.
+    <R> SplitCall<R> typed() {
+        return (SplitCall<R>) this;
+    }
+
     /** Sets what runs when the client can take responses again. */
     void onReady(Runnable action) {
         onReady = action;
@@ -91,6 +97,7 @@ final class SplitCall<A> {
     /** Reads a part's responses only as fast as the client reads. Its end ends the call. */
     <Q> void relay(GroupId group, MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         start(
+                context,
                 group,
                 method,
                 request,
@@ -104,7 +111,14 @@ final class SplitCall<A> {
             Q request,
             Consumer<R> each,
             Runnable then) {
-        start(group, method, request, new Part<>(each, () -> true, then, this::fail));
+        start(context, group, method, request, new Part<>(each, () -> true, then, this::fail));
+    }
+
+    /** Asks for one response on the node's own behalf, which needs no right of the caller. */
+    <Q, R> void askAsNode(
+            GroupId group, MethodDescriptor<Q, R> method, Q request, Consumer<R> then) {
+        var part = new Part<>(then, () -> true, () -> {}, this::fail);
+        start(Permit.NODE.addTo(context), group, method, request, part);
     }
 
     /**
@@ -162,6 +176,7 @@ final class SplitCall<A> {
                 }
                 GroupId next = groups.get(done.size());
                 start(
+                        context,
                         next,
                         method,
                         request.apply(next, done),
@@ -179,10 +194,10 @@ final class SplitCall<A> {
     }
 
     private <Q, R> void start(
-            GroupId group, MethodDescriptor<Q, R> method, Q request, Part<R> part) {
+            Context caller, GroupId group, MethodDescriptor<Q, R> method, Q request, Part<R> part) {
         if (hasEnded) return;
         open.add(part);
-        LocalCall<Q, R> call = inner.start(context, group, method, request, part);
+        LocalCall<Q, R> call = inner.start(caller, group, method, request, part);
         part.call = Optional.of(call);
         if (hasEnded) call.cancel();
     }

@@ -216,7 +216,8 @@ public final class ReleasedDistribution {
             its.write(to);
         }
         List<String> javac = new ArrayList<>(List.of("-proc:none", "-nowarn", "-parameters"));
-        javac.addAll(List.of("-cp", classPath(lib), "-d", classes.toString()));
+        String libraries = classPath(lib) + File.pathSeparator + classPath(lib.resolve("s3"));
+        javac.addAll(List.of("-cp", libraries, "-d", classes.toString()));
         try (Stream<Path> files = Files.walk(main.resolve("java"))) {
             files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(javac::add);
         }

@@ -44,7 +44,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     private final Optional<GroupRegistrations> registrations;
     private final Function<GroupLeg, C> maker;
     private final Consumer<Failure> failed;
-    private final long deadlineNanos;
+    private long deadlineNanos;
+    private Optional<PipelineOrder.Operation<?>> inPipeline = Optional.empty();
     private Map<Integer, Failure> refusals = Map.of();
     private Optional<C> call = Optional.empty();
     private GroupHandle group;
@@ -86,6 +87,12 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /** Makes the call wait for the earlier operations of its pipeline. Use it before it begins. */
+    public RoutedCall<C> as(PipelineOrder.Operation<?> operation) {
+        inPipeline = Optional.of(operation);
+        return this;
+    }
+
     @Override
     public void run() {
         if (core.isClosed()) {
@@ -93,6 +100,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
             return;
         }
         turn = core.routes.nextTurn();
+        if (inPipeline.isPresent()) inPipeline.get().enqueue(turn);
         if (given.isPresent()) enter(given.getAsInt());
         else if (triesFirstGroup()) enter(Floors.FIRST_GROUP);
         else find();
@@ -149,6 +157,16 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
 
     private void enterGroup(int number) {
         group = core.routes.group(number);
+        if (inPipeline.isEmpty()) register();
+        else start(inPipeline.get().sendTo(number, deadlineNanos, this::registerBy));
+    }
+
+    private void registerBy(long laterDeadlineNanos) {
+        deadlineNanos = laterDeadlineNanos;
+        register();
+    }
+
+    private void register() {
         // No call across partitions is numbered, and its group is chosen by chance.
         var lookup = registrations.filter(all -> spread.isEmpty()).map(all -> all.in(group));
         if (lookup.isEmpty()) send(Optional.empty());
@@ -215,6 +233,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         refusals.put(asked, why);
         group = null;
         call = Optional.empty();
+        if (inPipeline.isPresent()) inPipeline.get().enqueue(turn);
         find();
         return true;
     }
