@@ -77,6 +77,7 @@ paths:
         - $ref: '#/components/parameters/level'
         - $ref: '#/components/parameters/max_staleness_ms'
         - $ref: '#/components/parameters/revision'
+        - $ref: '#/components/parameters/group'
         - {name: token, in: query, schema: {type: string}, description: "Across partitions, in place of a revision: the first page's token."}
         - $ref: '#/components/parameters/r'
         - $ref: '#/components/parameters/QuorateSession'
@@ -95,6 +96,7 @@ paths:
         - $ref: '#/components/parameters/start'
         - $ref: '#/components/parameters/end'
         - $ref: '#/components/parameters/from_revision'
+        - $ref: '#/components/parameters/group'
         - {name: after, in: query, schema: {type: string}, description: 'In a partitioned keyspace: the token of a range or of an event.'}
         - $ref: '#/components/parameters/previous'
         - $ref: '#/components/parameters/level'
@@ -124,6 +126,7 @@ components:
     limit: {name: limit, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "The most keys; 0 for all."}
     content: {name: content, in: query, schema: {type: string, enum: [values, keys, count]}, description: "What is returned."}
     from_revision: {name: from_revision, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "The first revision to show. By default the next one."}
+    group: {name: group, in: query, schema: {type: integer, minimum: 1}, description: "The group in the header of the response to go on from. A new keyspace of the same name is then refused."}
     previous: {name: previous, in: query, schema: {type: boolean}, description: "Whether events have the value before the change."}
     QuorateSession: {name: Quorate-Session, in: header, schema: {type: string}, description: "The token of the session's last response, or new."}
     QuorateContext: {name: Quorate-Context, in: header, schema: {type: string}, description: "In a quorum keyspace: replaces the values of the response that had this header."}

@@ -18,4 +18,13 @@ public final class GroupHeader {
     public static void addTo(Metadata headers, int group) {
         if (group != 1) headers.put(KEY, Integer.toString(group));
     }
+
+    /**
+     * Names the group even if it is group 1. A member then never routes the call by its keyspace's
+     * name, which may have passed to another keyspace.
+     */
+    public static void pin(Metadata headers, int group) {
+        headers.discardAll(KEY);
+        headers.put(KEY, Integer.toString(group));
+    }
 }

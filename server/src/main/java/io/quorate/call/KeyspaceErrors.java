@@ -103,6 +103,15 @@ public final class KeyspaceErrors {
         return ApiError.KEYSPACE_NOT_FOUND.exception("the keyspace was deleted");
     }
 
+    /** The error for a watch or a range at a revision before its keyspace's creation. */
+    public static StatusRuntimeException createdLater(long created, long asked) {
+        return ApiError.KEYSPACE_NOT_FOUND.exception(
+                ("the keyspace was created at revision %d, so revision %d may belong to a deleted"
+                                + " keyspace of that name: read the keys again; not done")
+                        .formatted(created, asked),
+                detail -> detail.setCompactedRevision(created));
+    }
+
     public static StatusRuntimeException notFound(String name) {
         return ApiError.KEYSPACE_NOT_FOUND.notDone("keyspace '" + name + "' does not exist");
     }

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.client.core.CacheLease;
 import io.quorate.client.internal.Log;
 import io.quorate.client.internal.route.RoutedCall;
@@ -38,6 +40,9 @@ final class CacheFeed {
      * cluster on release 0.3.0 recovers from a lost majority.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
+
+    private static final String NO_SINGLE_REVISION =
+            "its keyspace was created again, and its keys now span partitions or have no revisions";
 
     /** Identifies a history of revisions. Recreating or restoring a keyspace changes it. */
     private record Origin(long clusterId, long epoch, int group, long keyspace) {
@@ -189,7 +194,13 @@ final class CacheFeed {
         }
 
         @Override
+        public void revisions(ByteString token) {
+            if (isCurrent() && !token.isEmpty()) restart(NO_SINGLE_REVISION);
+        }
+
+        @Override
         public boolean page(RangePage page) {
+            if (isCurrent() && page.header().quorum().isPresent()) restart(NO_SINGLE_REVISION);
             if (!isCurrent()) return false;
             keys.load(page, sent);
             loaded = page.header();

@@ -20,6 +20,7 @@ import io.quorate.client.internal.call.ErrorDecoder;
 import io.quorate.client.internal.call.Failures;
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.call.RouteCheck;
+import io.quorate.client.internal.call.Routes;
 import io.quorate.client.internal.loop.TimerWheel;
 import io.quorate.client.internal.net.Link;
 import io.quorate.client.internal.route.GroupLeg;
@@ -28,6 +29,7 @@ import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
+import io.quorate.wire.GroupHeader;
 
 import java.util.List;
 import java.util.Optional;
@@ -90,40 +92,47 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
      */
     private long existedAt;
 
+    /**
+     * The group whose revisions the watch follows, once it is known. Each stream names it, so that
+     * the watch cannot go on in a new keyspace of the same name in another group.
+     */
+    private Optional<Integer> group;
+
     /** Creates a watch that uses the client's options, such as its keyspace. */
     static RoutedCall<WatchCall> of(KvClient client, WatchQuery query, Sink sink) {
-        return of(client, query, Token.NONE, sink, Long.MAX_VALUE);
+        return of(client, query, Token.NONE, sink, Optional.empty());
     }
 
     /** Watches a partitioned keyspace from just after the revisions of a token. */
     static RoutedCall<WatchCall> after(Token token, KvClient client, WatchQuery query, Sink sink) {
         if (token.floors().isNone()) throw KvException.invalid("the token names no revisions");
-        return of(client, query, token, sink, Long.MAX_VALUE);
+        return of(client, query, token, sink, Optional.empty());
     }
 
     /** Watches from just after a read's revision. Fails if the keyspace was recreated since. */
     static RoutedCall<WatchCall> after(Header read, KvClient client, WatchQuery query, Sink sink) {
         WatchQuery later = query.from(read.revision() + 1);
-        return of(client.inGroup(read.group()), later, Token.NONE, sink, read.revision());
+        return of(client.inGroup(read.group()), later, Token.NONE, sink, Optional.of(read));
     }
 
     private static RoutedCall<WatchCall> of(
-            KvClient client, WatchQuery query, Token after, Sink sink, long existedAt) {
-        var context =
-                client.options().context().toBuilder()
-                        .setKnowsPartitions(true)
-                        .setRevisions(after.bytes());
+            KvClient client, WatchQuery query, Token after, Sink sink, Optional<Header> read) {
+        var context = client.options().context().toBuilder().setRevisions(after.bytes());
         WatchRequest request = Requests.watch(context.build(), query);
-        Function<GroupLeg, WatchCall> maker =
-                leg -> new WatchCall(leg, query, request, sink, existedAt);
+        Function<GroupLeg, WatchCall> maker = leg -> new WatchCall(leg, query, request, sink, read);
         Consumer<Failure> failed = why -> sink.ended(KvException.of(why));
         return client.calls.lookedUp(
                 RoutingMode.GUESSED, client.calls.keysOf(request), Optional.empty(), maker, failed);
     }
 
     private WatchCall(
-            GroupLeg leg, WatchQuery query, WatchRequest request, Sink sink, long existedAt) {
-        this.existedAt = existedAt;
+            GroupLeg leg,
+            WatchQuery query,
+            WatchRequest request,
+            Sink sink,
+            Optional<Header> read) {
+        this.existedAt = read.map(Header::revision).orElse(Long.MAX_VALUE);
+        this.group = read.map(Header::group);
         this.core = leg.group().core;
         this.leg = leg;
         this.routeCheck = new RouteCheck(core.routes);
@@ -250,7 +259,9 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
 
         void begin(WatchRequest asked) {
             link.watchBegan();
-            call.start(this, bearer.addTo(leg.group().headers(machine.clusterId())));
+            Metadata headers = leg.group().headers(machine.clusterId());
+            group.ifPresent(number -> GroupHeader.pin(headers, number));
+            call.start(this, bearer.addTo(headers));
             requestNext();
             call.sendMessage(asked);
             call.halfClose();
@@ -287,6 +298,8 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
                 return;
             }
             existedAt = Math.min(existedAt, message.getHeader().getRevision());
+            if (group.isEmpty())
+                group = Optional.of(Routes.groupNumber(message.getHeader().getGroup()));
             node = message.getHeader().getNode();
             core.routing.met(message.getHeader().getClusterId(), message.getHeader().getEpoch());
             if (sink.hasCapacity()) requestNext();

@@ -68,6 +68,15 @@ public record KeyspaceResolver(
     }
 
     /**
+     * The revision that created a keyspace of group 1, where earlier revisions may belong to a
+     * deleted keyspace of the same name. It is 0 in other groups, which hold only one keyspace.
+     */
+    public long createdRevision(String name) {
+        if (!failures.group().isFirst()) return 0;
+        return applied.apply(name).map(Keyspace::createdRevision).orElse(0L);
+    }
+
+    /**
      * The id of the keyspace that a fencing token names. For an unknown name, returns an id that no
      * keyspace has, so that the token is rejected as stale. Throws a gRPC error if the keyspace may
      * be in another group.

@@ -174,7 +174,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             query.key("delimiter").ifPresent(range::setDelimiter);
             range.setPrefixBytes(prefix.map(ByteString::size).orElse(0));
             query.choice("content", CONTENTS).ifPresent(range::setContent);
-            return call(KvGrpc.getRangeMethod(), range.build(), new KeyResponses.Pages());
+            return call(group(), KvGrpc.getRangeMethod(), range.build(), new KeyResponses.Pages());
         }
 
         Call<?, ?> watch() {
@@ -188,7 +188,15 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             query.key("key")
                     .ifPresentOrElse(
                             watch::setKey, () -> watch.setRange(keys(query.key("prefix"))));
-            return call(WatchGrpc.getWatchMethod(), watch.build(), new KeyResponses.Events());
+            return call(
+                    group(), WatchGrpc.getWatchMethod(), watch.build(), new KeyResponses.Events());
+        }
+
+        /**
+         * The group in which a range or a watch goes on. A new keyspace of its name has another.
+         */
+        private String group() {
+            return query.number("group").map(String::valueOf).orElse(GroupHeader.AUTO);
         }
 
         /** The id of an event is a revision or, across partitions, a token. */
@@ -276,8 +284,13 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
 
         private <Q, A extends Message> Call<Q, A> call(
                 MethodDescriptor<Q, A> method, Q message, Responder<A> responder) {
+            return call(GroupHeader.AUTO, method, message, responder);
+        }
+
+        private <Q, A extends Message> Call<Q, A> call(
+                String group, MethodDescriptor<Q, A> method, Q message, Responder<A> responder) {
             Metadata headers = HttpApi.withCredential(request);
-            headers.put(GroupHeader.KEY, GroupHeader.AUTO);
+            headers.put(GroupHeader.KEY, group);
             OptionalLong timeoutNanos =
                     query.number("timeout_ms").stream()
                             .mapToLong(ms -> TimeUnit.MILLISECONDS.toNanos(Math.max(1, ms)))

@@ -8,6 +8,7 @@ import io.quorate.auth.ReadGuard;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.FolderWalk;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
 import io.quorate.call.memory.CallMeter;
@@ -112,7 +113,18 @@ final class RangePager {
         var pager = new RangePager(reads, request, call);
         Bytes start = pager.next;
         ReadGuard guard = Permit.ofCall().reading(id -> new Keys.Range(id, start, pager.end));
-        reads.begin(level, request.getContext().getKeyspace(), guard, pager.caller, pager::use);
+        String name = request.getContext().getKeyspace();
+        ViewReads.ViewReader ifCreated =
+                (header, view, keyspace) -> {
+                    long created = reads.names().createdRevision(name);
+                    if (level instanceof ReadLevel.AtRevision(long asked) && asked < created) {
+                        reads.close(view);
+                        pager.caller.refused(KeyspaceErrors.createdLater(created, asked));
+                    } else {
+                        pager.use(header, view, keyspace);
+                    }
+                };
+        reads.begin(level, name, guard, pager.caller, ifCreated);
     }
 
     /** Sends the next pages from this snapshot of the store, starting where the last page ended. */

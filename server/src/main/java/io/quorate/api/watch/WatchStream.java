@@ -5,8 +5,8 @@ import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.FailureCallback;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.access.Access;
-import io.quorate.core.command.Keyspace;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyEvent;
@@ -102,17 +102,19 @@ final class WatchStream implements WatchSink {
         if (!guard.admits(state, keyspace, group.names().failureCallback(call))) return;
         keyspaceId = keyspace;
         epoch = position.epoch();
-        // The creation revision lets a client detect that its keyspace was deleted and recreated.
-        // Only keyspaces in the metadata group need this revision. Any other keyspace has a group
-        // of its own, and gets a new group number when it is recreated.
-        if (group.failures().group().isFirst()) {
-            Optional<Keyspace> named = state.keyspaces().named(request.getContext().getKeyspace());
-            keyspaceCreated = named.map(Keyspace::createdRevision).orElse(0L);
-        }
+        keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        watch =
-                service.hub.open(
-                        filter.apply(keyspace), request.getFromRevision(), progressNanos, this);
+        // Revision 1 asks for all changes. Any other one before the creation may come from a
+        // deleted keyspace of this name. The hub refuses a revision that is compacted.
+        long from = request.getFromRevision();
+        boolean isBeforeCreation =
+                from > 0 && from >= state.compactedRevision() && from < keyspaceCreated;
+        if (isBeforeCreation && from > 1) {
+            Responses.fail(call, KeyspaceErrors.createdLater(keyspaceCreated, from));
+            return;
+        }
+        long first = isBeforeCreation ? keyspaceCreated : from;
+        watch = service.hub.open(filter.apply(keyspace), first, progressNanos, this);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.quorate.deploy.partition;
 
-import io.quorate.client.GetResult;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.GetResult;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;

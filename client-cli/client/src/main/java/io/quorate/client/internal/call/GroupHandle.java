@@ -2,7 +2,6 @@ package io.quorate.client.internal.call;
 
 import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
-import io.quorate.client.core.Floors;
 import io.quorate.client.core.Routing;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.wire.Address;
@@ -130,7 +129,7 @@ public final class GroupHandle {
      */
     private Metadata forwardedHeaders(long clusterId) {
         Metadata headers = groupHeaders(clusterId);
-        if (number == Floors.FIRST_GROUP) headers.put(GroupHeader.KEY, Integer.toString(number));
+        GroupHeader.pin(headers, number);
         return headers;
     }
 
