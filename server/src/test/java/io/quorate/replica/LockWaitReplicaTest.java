@@ -17,6 +17,7 @@ import io.quorate.core.command.OpenTxns;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.TxnPart;
 import io.quorate.core.engine.EngineValues;
@@ -173,6 +174,35 @@ final class LockWaitReplicaTest {
             cluster.write(new Command.Finish(next.id()));
         }
         assertEquals(Optional.empty(), cluster.leader().get("k"));
+    }
+
+    /** The read ends at the first key, but its lock covers the leased key too. */
+    @Test
+    void aLeaseEndsWhileOverlappingTransactionsReadTheFirstKeyOfItsRange() {
+        for (String key : List.of("w/1", "w/2")) cluster.putUntilDone(key, "up");
+        assertTrue(cluster.write(new Command.GrantLease(7, 500_000_000)).isDone());
+        var leased =
+                new Command.Put(
+                        Keyspaces.DEFAULT,
+                        Bytes.utf8("w/3"),
+                        Bytes.utf8("up"),
+                        7,
+                        Previous.LEFT_OUT);
+        assertTrue(cluster.write(leased).isDone());
+        var workers = new Keys.Range(Keyspaces.DEFAULT, Bytes.utf8("w/"), Bytes.utf8("w0"));
+        var first = new Query(workers, 1, Query.Content.VALUES);
+
+        Command.Finish held = lock(first);
+        for (int i = 0; i < 20; i++) {
+            Command.Prepare next = prepare(first);
+            submit(next);
+            cluster.run(50);
+            cluster.write(held);
+            cluster.run(50);
+            held = new Command.Finish(next.id());
+        }
+        assertEquals(Optional.empty(), cluster.leader().get("w/3"));
+        cluster.write(lock(first));
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.state.table.LoadTable;
+import io.quorate.core.state.txn.Footprint;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreView;
@@ -72,6 +73,7 @@ final class CommandExecutor {
     private final LoadTable load;
     private final IntSupplier clusterVersion;
     private final IntFunction<Usage> reserved;
+    private final LockedLeaseKeys lockedLeaseKeys;
     private final EntryBudget budget = new EntryBudget();
     private final SequencedMap<Long, Long> ttlLeases = new LinkedHashMap<>();
     private long index;
@@ -95,6 +97,7 @@ final class CommandExecutor {
         this.reserved = txns::reserved;
         this.entryChanges = entryChanges;
         this.leases = leases;
+        this.lockedLeaseKeys = new LockedLeaseKeys(leases);
         this.keyspaces = keyspaces;
     }
 
@@ -178,6 +181,7 @@ final class CommandExecutor {
     /** Frees the last log entry's changes, which an idle group would otherwise keep in memory. */
     void endBatch() {
         entryChanges.begin();
+        lockedLeaseKeys.prune();
     }
 
     /** Executes a change, and rejects it if it exceeds a keyspace quota or the lease limit. */
@@ -245,7 +249,7 @@ final class CommandExecutor {
             for (boolean isFirst = true; next.isPresent(); isFirst = false) {
                 Attached keys = keysOf(attached, next.get());
                 boolean isLocked = isLocked(keys);
-                if (isLocked) leases.postponeRemoval(next.get(), now);
+                if (isLocked) postponeRemoval(next.get(), keys, now);
                 else if (keys.isComplete() || isFirst) deleteLeaseKeys(next.get(), keys);
                 if (!keys.isComplete()) break;
                 if (!isLocked) leases.remove(next.get());
@@ -258,6 +262,18 @@ final class CommandExecutor {
         }
         entryChanges.commitDropped(batch);
         entryChanges.commit(batch);
+    }
+
+    private void postponeRemoval(long lease, Attached keys, long now) {
+        leases.postponeRemoval(lease, now);
+        for (var key : keys.rows()) {
+            if (txns.isLocked(key.getKey())) lockedLeaseKeys.add(key.getKey(), lease);
+        }
+    }
+
+    /** Whether locks on these keys would delay the removal of an expired lease further. */
+    boolean delaysExpiry(Footprint keys) {
+        return lockedLeaseKeys.overlaps(keys);
     }
 
     /** A lease's keys with their rows. Incomplete if they exceed the read limit of a log entry. */

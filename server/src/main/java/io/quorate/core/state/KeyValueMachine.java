@@ -63,6 +63,7 @@ import io.quorate.core.state.table.MembersTable;
 import io.quorate.core.state.table.RevisionJumps;
 import io.quorate.core.state.table.RevisionMarkTable;
 import io.quorate.core.state.table.RevisionTimeMarks;
+import io.quorate.core.state.txn.Footprint;
 import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.OverlayStore;
@@ -373,6 +374,11 @@ public final class KeyValueMachine {
     /** Whether a lease was granted without a user, so that every user can see it. */
     public boolean isEverybodysLease(long lease) {
         return leases.isEverybodys(lease);
+    }
+
+    /** Whether locks on these keys would delay the removal of an expired lease further. */
+    public boolean delaysExpiry(Footprint keys) {
+        return executor.delaysExpiry(keys);
     }
 
     /** Up to {@code max} of the keys that are attached to a lease. */

@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  * Queues writes at the leader until their keys are unlocked. Safety does not depend on this,
  * because the state machine refuses writes to locked keys anyway.
  *
- * <p>A write that takes locks also waits behind earlier writes and blocked reads of its keys, so
- * that they do not starve. This cannot deadlock. The earlier requests wait only for transactions
- * that hold locks in this group, and those transactions wait only for higher-numbered groups.
+ * <p>A write that takes locks also waits behind earlier writes and blocked reads of its keys, and
+ * behind the removal of expired leases, so that they do not starve. This cannot deadlock. The
+ * earlier requests wait only for transactions that hold locks in this group, and those transactions
+ * wait only for higher-numbered groups.
  *
  * <p>A write fails after a short wait, so that its caller gets the reason before timing out. If
  * shared locks blocked the write, a retry inherits the write's position in the queue. Without that
@@ -220,6 +221,7 @@ public final class LockWaitQueue {
             boolean isBlocked =
                     isLocked(next.keys())
                             || waitingStreams.contains(write.callback().order())
+                            || (takesLocks && state.delaysExpiry(next.keys()))
                             || (takesLocks
                                     && wanted.conflictsWith(next.keys())
                                     && !places.containsKey(next.keys()));

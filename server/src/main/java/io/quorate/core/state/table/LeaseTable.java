@@ -120,6 +120,11 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return live(id, owner).isPresent();
     }
 
+    /** Whether the lease has ended, and still has to be removed. */
+    public boolean awaitsRemoval(long id) {
+        return find(id).filter(lease -> !lease.isLive()).isPresent();
+    }
+
     /** Whether the lease exists, and is another user's. */
     public boolean isForeign(long id, Owner owner) {
         return find(id).filter(lease -> !owner.sees(lease.user())).isPresent();
