@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -65,10 +64,8 @@ public record PemFile(Path path, String text) {
             problem = file.isRegularFile() ? "is larger than 1 MiB" : "is not a regular file";
         } catch (NoSuchFileException cause) {
             problem = "does not exist";
-        } catch (AccessDeniedException cause) {
-            problem = "cannot be read: permission denied";
         } catch (IOException failed) {
-            problem = "cannot be read: " + failed.getMessage();
+            problem = "cannot be read: " + FileFailures.reason(failed);
         }
         throw new CertificateFileException(path, problem);
     }

@@ -6,10 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads a file that holds one password or API key, in UTF-8. Errors never show the secret. */
@@ -35,18 +32,10 @@ public final class SecretFile {
         } catch (CharacterCodingException notText) {
             throw new IllegalArgumentException(file + " is not UTF-8", notText);
         } catch (IOException failed) {
-            throw new IllegalArgumentException(file + ": " + cause(failed), failed);
+            throw new IllegalArgumentException(file + ": " + FileFailures.reason(failed), failed);
         }
         if (!secret.isEmpty() && secret.getBytes(UTF_8).length <= bytesMax) return secret;
         throw new IllegalArgumentException(file + ": " + what + " has 1 to " + bytesMax + " bytes");
-    }
-
-    private static String cause(IOException failed) {
-        if (failed instanceof NoSuchFileException) return "there is no such file";
-        if (failed instanceof AccessDeniedException) return "permission denied";
-        return failed instanceof FileSystemException at && at.getReason() != null
-                ? at.getReason()
-                : failed.getMessage();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
 import io.quorate.boot.recovery.KeyspaceExtractor;
 import io.quorate.boot.recovery.SoleSurvivor;
+import io.quorate.wire.FileFailures;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,9 @@ public final class Main {
         Logger log = LoggerFactory.getLogger(Main.class);
         // Log uncaught exceptions, because the JVM's default handler can block on standard error.
         Thread.setDefaultUncaughtExceptionHandler(
-                (_, failure) -> log.error("a thread has ended: {}", failure.getMessage(), failure));
+                (_, failure) ->
+                        log.error(
+                                "a thread has ended: {}", FileFailures.message(failure), failure));
         try {
             var host = HostProcess.dedicated(failure -> halt(log, failure));
             var node = NodeSupervisor.start(config, host);
@@ -111,7 +114,7 @@ public final class Main {
 
     /** Ends the process without flushing the stores: after a fatal error, memory is not trusted. */
     private static void halt(Logger log, Throwable failure) {
-        log.error("halted: {}", failure.getMessage(), failure);
+        log.error("halted: {}", FileFailures.message(failure), failure);
         Logging.flush();
         Runtime.getRuntime().halt(ExitCode.of(failure).code());
     }

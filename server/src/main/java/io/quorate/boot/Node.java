@@ -112,7 +112,7 @@ public final class Node implements AutoCloseable {
             node.listen();
         } catch (IOException | JournalCorruptException failed) {
             node.close();
-            throw new StartupException(failed.getMessage(), failed);
+            throw new StartupException(failed);
         } catch (StartupException refused) {
             node.close();
             throw refused;
@@ -136,7 +136,7 @@ public final class Node implements AutoCloseable {
                 var ofTls = new CloseGuard(tls::close)) {
             return ofMetrics.keep(ofTls.keep(open(config, tls, metrics, host)));
         } catch (IOException refused) {
-            throw new StartupException(refused.getMessage(), refused);
+            throw new StartupException(refused);
         }
     }
 

@@ -1,7 +1,8 @@
 package io.quorate.cli.output;
 
+import io.quorate.wire.FileFailures;
+
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -23,9 +24,7 @@ public final class FileErrors {
     public static String reason(Exception failed) {
         return switch (failed) {
             case NoSuchFileException _ -> "there is no such directory";
-            case AccessDeniedException _ -> "permission denied";
-            case FileSystemException at when at.getReason() != null -> at.getReason();
-            default -> String.valueOf(failed.getMessage()).replaceFirst("\\.$", "");
+            default -> FileFailures.reason(failed).replaceFirst("\\.$", "");
         };
     }
 

@@ -1,10 +1,10 @@
 package io.quorate.auth.audit;
 
+import io.quorate.wire.FileFailures;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -98,9 +98,7 @@ final class RotatedFile {
     static String describe(IOException failure) {
         return switch (failure) {
             case NoSuchFileException _ -> "its directory does not exist";
-            case AccessDeniedException _ -> "permission denied";
-            case FileSystemException other when other.getReason() != null -> other.getReason();
-            default -> String.valueOf(failure.getMessage());
+            default -> FileFailures.reason(failure);
         };
     }
 }

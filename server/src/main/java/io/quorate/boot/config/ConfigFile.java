@@ -3,6 +3,8 @@ package io.quorate.boot.config;
 import static io.quorate.boot.config.InvalidSettingException.invalid;
 import static io.quorate.boot.config.InvalidSettingException.quoted;
 
+import io.quorate.wire.FileFailures;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -49,7 +51,7 @@ record ConfigFile(Map<Setting, RawSetting> settings, List<String> problems) {
         } catch (NoSuchFileException missing) {
             return unreadable(path, "it does not exist");
         } catch (IOException failed) {
-            return unreadable(path, String.valueOf(failed.getMessage()));
+            return unreadable(path, FileFailures.reason(failed));
         }
     }
 

@@ -1,5 +1,9 @@
 package io.quorate.boot.exit;
 
+import io.quorate.wire.FileFailures;
+
+import java.nio.file.AccessDeniedException;
+
 /** A node cannot start. Nothing is left running. */
 public final class StartupException extends Exception {
 
@@ -12,5 +16,20 @@ public final class StartupException extends Exception {
 
     public StartupException(String why, Throwable cause) {
         super(why, cause);
+    }
+
+    /** Takes the message from the cause, by {@link #describe}. */
+    public StartupException(Exception cause) {
+        super(describe(cause), cause);
+    }
+
+    /**
+     * A failure's message for the operator. That of a file operation has the file and the cause.
+     */
+    public static String describe(Exception failure) {
+        String message = FileFailures.message(failure);
+        return failure instanceof AccessDeniedException
+                ? message + "; check its owner and mode against the user who runs kvd"
+                : message;
     }
 }

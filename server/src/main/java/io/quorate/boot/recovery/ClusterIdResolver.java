@@ -61,7 +61,8 @@ public final class ClusterIdResolver {
                         ClusterIdFetcher.fetch(tls.toClientPorts(), members, engine));
             }
         } catch (IOException refused) {
-            throw new StartupException("cannot join: " + refused.getMessage(), refused);
+            throw new StartupException(
+                    "cannot join: " + StartupException.describe(refused), refused);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.api.users.RootAccount;
 import io.quorate.auth.Secrets;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.RootResetFile;
+import io.quorate.wire.FileFailures;
 import io.quorate.wire.SecretFile;
 
 import org.slf4j.Logger;
@@ -11,9 +12,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -67,10 +66,8 @@ public final class RootPasswordReset implements AutoCloseable {
 
     private static String describe(IOException failure) {
         return switch (failure) {
-            case NoSuchFileException _ -> "there is no such file";
-            case AccessDeniedException _ -> "permission denied";
             case CharacterCodingException _ -> "it is not text in UTF-8";
-            default -> String.valueOf(failure.getMessage());
+            default -> FileFailures.reason(failure);
         };
     }
 

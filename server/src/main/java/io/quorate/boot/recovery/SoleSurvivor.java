@@ -79,7 +79,7 @@ public final class SoleSurvivor {
             return recover(config, storage);
         } catch (IOException | JournalCorruptException failed) {
             throw new StartupException(
-                    "cannot use the data directory: " + failed.getMessage(), failed);
+                    "cannot use the data directory: " + StartupException.describe(failed), failed);
         } finally {
             close(storage);
         }

@@ -6,6 +6,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.CloseGuard;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.wire.FileFailures;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -88,7 +89,8 @@ public record DataDirectory(
 
     private static DataDirectoryException refusal(Path path, IOException failed) {
         if (failed instanceof DataDirectoryException refused) return refused;
-        return new DataDirectoryException(path, "cannot be read and written: " + failed, failed);
+        return new DataDirectoryException(
+                path, "cannot be read and written: " + FileFailures.message(failed), failed);
     }
 
     /** Writes the initial content of a new directory. */

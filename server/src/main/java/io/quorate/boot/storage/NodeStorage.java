@@ -86,7 +86,7 @@ public record NodeStorage(
                 return guard.keep(open(directory, config, memory, listener, purpose));
             }
         } catch (JournalCorruptException | JournalVersionException | IOException refused) {
-            throw new StartupException(refused.getMessage(), refused);
+            throw new StartupException(refused);
         }
     }
 

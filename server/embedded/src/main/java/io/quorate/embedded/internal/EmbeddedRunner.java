@@ -12,6 +12,7 @@ import io.quorate.boot.exit.ExitCode;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.recovery.SoleSurvivor;
 import io.quorate.testkit.process.NodeRunner;
+import io.quorate.wire.FileFailures;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,7 +85,7 @@ final class EmbeddedRunner extends NodeRunner {
     }
 
     private int failed(Throwable failure) {
-        return exit("kvd: " + failure.getMessage(), ExitCode.of(failure));
+        return exit("kvd: " + FileFailures.message(failure), ExitCode.of(failure));
     }
 
     private int exit(String output, ExitCode code) {

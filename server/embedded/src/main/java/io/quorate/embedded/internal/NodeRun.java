@@ -4,6 +4,7 @@ import io.quorate.boot.HostProcess;
 import io.quorate.boot.NodeSupervisor;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
+import io.quorate.wire.FileFailures;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,8 @@ public final class NodeRun {
     private void fail(Throwable cause) {
         boolean isFirst = failure.compareAndSet(null, cause);
         ending.complete(NodeSupervisor::halt);
-        if (isFirst) LOG.error("node={} halted: {}", config.id(), cause.getMessage(), cause);
+        if (isFirst)
+            LOG.error("node={} halted: {}", config.id(), FileFailures.message(cause), cause);
     }
 
     public KvdConfig config() {
