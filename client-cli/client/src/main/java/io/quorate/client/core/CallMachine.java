@@ -222,7 +222,6 @@ public final class CallMachine {
     }
 
     private List<Effect> refused(long now, Input.Refused refused) {
-        lastReason = refused.reason();
         serverResponded = true;
         if (kind == CallKind.ASK_ONE) routing.responded(target);
         else routing.refused(now, target, refused.outcome(), refused.reason());
@@ -230,7 +229,7 @@ public final class CallMachine {
         if (refused.reason() == Reason.WRONG_CLUSTER) {
             routing.noteOtherCluster(target, refused.clusterId());
         }
-        errors.refused(target, refused.message());
+        lastReason = errors.refused(target, refused.reason(), refused.message());
         return switch (refused.outcome()) {
             case DONE -> fail(Failure.ofDone(refused, routing.leader()));
             case UNKNOWN -> {

@@ -1,21 +1,46 @@
 package io.quorate.client.core;
 
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 
 /** The last error of each endpoint that a call or watch has tried, for its failure message. */
 final class EndpointErrors {
 
+    /** Why a leader refuses a call that is then tried at other members. */
+    private static final Set<Reason> OF_LEADER =
+            EnumSet.of(Reason.NO_SPACE, Reason.STATES_DIVIDED, Reason.CHANGE_IN_PROGRESS);
+
+    /** How such a call fails at the other members. */
+    private static final Set<Reason> OF_OTHERS =
+            EnumSet.of(Reason.NOT_LEADER, Reason.NO_LEADER, Reason.UNREACHABLE);
+
     private Map<String, String> last = Map.of();
     private Map<String, String> refusals = Map.of();
     private String ofSignIn = "";
 
-    /** Records that a member rejected the call. */
-    void refused(Endpoint endpoint, String message) {
+    /** The last refusal by a leader, until that endpoint fails in another way. */
+    private Optional<LeaderRefusal> ofLeader = Optional.empty();
+
+    private record LeaderRefusal(Endpoint endpoint, Reason reason) {}
+
+    /**
+     * Records that a member rejected the call, and returns the reason to report. A leader that
+     * takes no writes has given the cause. The other members, which the call tries next, can only
+     * say that they do not lead.
+     */
+    Reason refused(Endpoint endpoint, Reason reason, String message) {
         if (refusals.isEmpty()) refusals = new LinkedHashMap<>();
         refusals.put(endpoint.address(), message);
         note(endpoint, message);
+        if (OF_LEADER.contains(reason)) ofLeader = Optional.of(new LeaderRefusal(endpoint, reason));
+        else ofLeader = ofLeader.filter(earlier -> !earlier.endpoint().equals(endpoint));
+        return OF_OTHERS.contains(reason)
+                ? ofLeader.map(LeaderRefusal::reason).orElse(reason)
+                : reason;
     }
 
     boolean hasRefused(Endpoint endpoint) {
@@ -43,6 +68,7 @@ final class EndpointErrors {
     void clear() {
         last = Map.of();
         refusals = Map.of();
+        ofLeader = Optional.empty();
         ofSignIn = "";
     }
 

@@ -472,8 +472,7 @@ public final class PipelineMachine<O> {
     }
 
     private void note(long now, Reason reason, String problem) {
-        noteReason(now, reason);
-        errors.refused(target, problem);
+        noteReason(now, errors.refused(target, reason, problem));
     }
 
     private void noteReason(long now, Reason reason) {

@@ -310,6 +310,35 @@ final class CallMachineTest extends CallCases {
         assertEquals(SUCCEED, put.step(2, new Input.Answered("n2")));
     }
 
+    @Test
+    void theLeadersReasonOutlastsTheRedirectsOfItsFollowers() {
+        var put = call(CallKind.WRITE);
+        put.step(0, STARTED);
+        put.step(1, refused(Reason.NO_SPACE));
+        put.step(2, notLeader("n1", "a:1"));
+        pause(put.step(3, refused(Reason.NO_LEADER)));
+        assertEquals(Reason.NO_SPACE, failure(put.step(DEADLINE, SILENT)).reason());
+    }
+
+    @Test
+    void theLeadersReasonEndsWhenThatMemberNoLongerLeads() {
+        var put = call(CallKind.WRITE);
+        put.step(0, STARTED);
+        put.step(1, refused(Reason.NO_SPACE));
+        put.step(2, refused(Reason.NO_LEADER));
+        pause(put.step(3, refused(Reason.NO_LEADER)));
+        pause(turnedAwayAgain(put));
+        assertEquals(Reason.NO_LEADER, failure(put.step(DEADLINE, SILENT)).reason());
+    }
+
+    private static List<Effect> turnedAwayAgain(CallMachine call) {
+        long now = call.dueNanos();
+        call.step(now, SILENT);
+        call.step(now, refused(Reason.NO_LEADER));
+        call.step(now, refused(Reason.NO_LEADER));
+        return call.step(now, refused(Reason.NO_LEADER));
+    }
+
     private static final Input OVERLOADED =
             new Input.Refused(
                     Outcome.NOT_DONE, Reason.OVERLOADED, LeaderHint.NONE, 300 * MILLI, "full");
