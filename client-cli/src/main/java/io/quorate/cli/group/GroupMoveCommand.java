@@ -1,6 +1,6 @@
 package io.quorate.cli.group;
 
-import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.WaitLimit;
 import io.quorate.cli.placement.PlacementWait;
 import io.quorate.client.Header;
 import io.quorate.client.KvClient;
@@ -27,6 +27,11 @@ import java.util.Optional;
         })
 final class GroupMoveCommand extends GroupCommand.Named {
 
+    private enum State {
+        OPEN,
+        OVER
+    }
+
     @Parameters(
             index = "1",
             arity = "0..1",
@@ -41,7 +46,11 @@ final class GroupMoveCommand extends GroupCommand.Named {
             description = "The member that gets it.")
     private String to = "";
 
-    @Option(names = "--wait", description = "Wait until the move has ended.")
+    @Option(
+            names = "--wait",
+            description =
+                    "Wait until the move has ended."
+                            + " If --timeout is given and ends before that, the exit code is 3.")
     private boolean waits;
 
     @Option(
@@ -54,24 +63,28 @@ final class GroupMoveCommand extends GroupCommand.Named {
         if (cancels) rejectOptions("with --cancel", "--wait");
         if (cancels ? !from.isEmpty() : to.isEmpty())
             throw usageError("give either FROM and TO, or --cancel");
+        var limit = new WaitLimit(this);
         int group = number(client);
-        if (cancels)
-            return print(
-                    "cancelling the move of group " + group,
-                    group,
-                    client.placement().cancelMove(group).header());
+        if (cancels) {
+            Header cancelled = client.placement().cancelMove(group).header();
+            return print("cancelling the move of group " + group, group, State.OPEN, cancelled);
+        }
         Header begun = client.placement().move(group, from, to).header();
         String move = "group " + group + " from " + from + " to " + to;
-        if (!waits) return print("moving " + move + ": see 'kvctl placement'", group, begun);
+        String moving = "moving " + move + ": see 'kvctl placement'";
+        if (!waits) return print(moving, group, State.OPEN, begun);
         Optional<Placement.Status> ended =
-                new PlacementWait(this, client)
+                new PlacementWait(this, client, limit)
                         .until(
                                 status ->
                                         status.group(group).filter(this::isMoving).stream()
                                                 .toList());
-        if (ended.isEmpty()) return Interruption.EXIT_CODE;
+        if (ended.isEmpty()) {
+            if (!wasInterrupted()) print(moving, group, State.OPEN, begun);
+            return limit.giveUp("kvctl placement");
+        }
         return ended.get().group(group).filter(its -> its.replicas().contains(to)).isPresent()
-                ? print("moved " + move, group, begun)
+                ? print("moved " + move, group, State.OVER, begun)
                 : refuse("MOVE_CANCELLED", "the move of " + move + " was cancelled");
     }
 
@@ -81,13 +94,13 @@ final class GroupMoveCommand extends GroupCommand.Named {
                 .isPresent();
     }
 
-    private int print(String text, int group, Header header) throws IOException {
+    private int print(String text, int group, State state, Header header) throws IOException {
         return print(
                 text,
                 json ->
                         json.field("number", group)
                                 .field("cancelled", cancels)
-                                .field("over", waits)
+                                .field("over", state == State.OVER)
                                 .header(header));
     }
 }

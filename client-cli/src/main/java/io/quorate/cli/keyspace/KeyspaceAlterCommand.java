@@ -1,6 +1,6 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.WaitLimit;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -20,8 +20,7 @@ import java.util.Optional;
         footer = {
             "",
             "A quorum keyspace changes in steps while it serves, and needs all its replicas for",
-            "that. An R or W that is a majority stays a majority. --timeout limits each request,",
-            "not the wait.",
+            "that. An R or W that is a majority stays a majority.",
             "",
             "Examples:",
             "  kvctl keyspace alter orders --max-bytes 0     no limit on bytes",
@@ -59,7 +58,9 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
 
     @Option(
             names = "--wait",
-            description = "Return only when a quorum keyspace has finished its change.")
+            description =
+                    "Return only when a quorum keyspace has finished its change."
+                            + " If --timeout is given and ends before that, the exit code is 3.")
     private boolean waits;
 
     @Override
@@ -73,11 +74,12 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
         if (history.isPresent())
             return KeyspaceFormatter.print(
                     this, client.keyspaces().alterTenant(name, options.limits(), history.get()));
+        var wait = new AlterationWait(this, client, new WaitLimit(this));
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
-        if (waits) result = new AlterationWait(this, client).until(result);
+        if (waits) result = wait.until(result);
         KeyspaceFormatter.print(this, result);
         return waits && AlterationWait.isUnderWay(result.keyspace())
-                ? Interruption.EXIT_CODE
+                ? wait.giveUp(result.keyspace())
                 : ExitCode.DONE;
     }
 }

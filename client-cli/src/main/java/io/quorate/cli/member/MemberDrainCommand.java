@@ -1,7 +1,7 @@
 package io.quorate.cli.member;
 
-import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.WaitLimit;
 import io.quorate.cli.placement.PlacementWait;
 import io.quorate.client.Header;
 import io.quorate.client.KvClient;
@@ -28,10 +28,20 @@ import java.io.IOException;
         })
 final class MemberDrainCommand extends Subcommand {
 
+    private enum State {
+        SERVING,
+        DRAINING,
+        EMPTY
+    }
+
     @Parameters(paramLabel = "NAME", description = "The id of a member.")
     private String name;
 
-    @Option(names = "--wait", description = "Wait until the member has no such replica.")
+    @Option(
+            names = "--wait",
+            description =
+                    "Wait until the member has no such replica."
+                            + " If --timeout is given and ends before that, the exit code is 3.")
     private boolean waits;
 
     @Option(names = "--cancel", description = "Let the member take replicas again.")
@@ -42,21 +52,28 @@ final class MemberDrainCommand extends Subcommand {
         if (cancels) {
             rejectOptions("with --cancel", "--wait");
             return print(
-                    name + " takes replicas again", client.placement().cancelDrain(name).header());
+                    name + " takes replicas again",
+                    State.SERVING,
+                    client.placement().cancelDrain(name).header());
         }
+        var limit = new WaitLimit(this);
         Header begun = client.placement().drain(name).header();
-        if (!waits) return print("draining " + name + ": see 'kvctl placement'", begun);
-        var drained = new PlacementWait(this, client).until(status -> status.groupsOn(name));
-        return drained.isPresent() ? print("drained " + name, begun) : Interruption.EXIT_CODE;
+        String draining = "draining " + name + ": see 'kvctl placement'";
+        if (!waits) return print(draining, State.DRAINING, begun);
+        if (new PlacementWait(this, client, limit)
+                .until(status -> status.groupsOn(name))
+                .isPresent()) return print("drained " + name, State.EMPTY, begun);
+        if (!wasInterrupted()) print(draining, State.DRAINING, begun);
+        return limit.giveUp("kvctl placement");
     }
 
-    private int print(String text, Header header) throws IOException {
+    private int print(String text, State state, Header header) throws IOException {
         return print(
                 text,
                 json ->
                         json.field("member", name)
-                                .field("draining", !cancels)
-                                .field("empty", waits)
+                                .field("draining", state != State.SERVING)
+                                .field("empty", state == State.EMPTY)
                                 .header(header));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.placement;
 
 import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.WaitLimit;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Placement;
@@ -12,27 +13,26 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/** Waits for moves of replicas, and prints what holds them up. A move has no time limit. */
-public record PlacementWait(Subcommand command, KvClient client) {
+/** Waits for moves of replicas, and prints what holds them up. */
+public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit) {
 
     private static final long PAUSE_NANOS = 200_000_000;
 
-    /** Polls until no group is awaited. Returns that status, or empty after Ctrl-C. */
+    /** Polls until no group is awaited. Returns that status, or empty at the limit. */
     public Optional<Placement.Status> until(
             Function<Placement.Status, List<Placement.Group>> awaited) {
         Set<String> told = new HashSet<>();
-        for (; !command.wasInterrupted(); LockSupport.parkNanos(PAUSE_NANOS)) {
+        do {
             Optional<Placement.Status> status = status();
-            if (status.isEmpty()) continue;
-            List<Placement.Group> groups = awaited.apply(status.get());
-            if (groups.isEmpty()) return status;
-            if (command.wantsJson()) continue;
+            List<Placement.Group> groups = status.map(awaited).orElse(List.of());
+            if (status.isPresent() && groups.isEmpty()) return status;
             groups.stream()
-                    .filter(group -> group.obstacle().isPresent())
+                    .filter(group -> group.obstacle().isPresent() && !command.wantsJson())
                     .flatMap(group -> PlacementFormatter.note(group).stream())
                     .filter(told::add)
                     .forEach(note -> command.streams().error(note + "."));
-        }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        } while (!limit.isReached());
         return Optional.empty();
     }
 
