@@ -86,6 +86,13 @@ final class DivergenceResolver implements Timed {
     }
 
     /**
+     * Whether the replicas have diverged, and the log names this node's state as the one to keep.
+     */
+    boolean isOwnStateChosen() {
+        return isDiverged() && state.chosenState().filter(self::equals).isPresent();
+    }
+
+    /**
      * Whether this node must not send its snapshot to a member, because the replicas have diverged
      * and the operator has not chosen to keep this node's state.
      *

@@ -262,9 +262,16 @@ public final class Replica implements GroupReplica {
 
     @Override
     public boolean isStateTrusted() {
-        return corruptionChecker.isHealthy()
-                && !corruptionChecker.isDiverged()
-                && state.epoch() >= site.epoch();
+        return isStateUsable() && !corruptionChecker.isDiverged();
+    }
+
+    @Override
+    public boolean isStateChosen() {
+        return isStateUsable() && divergence.isOwnStateChosen();
+    }
+
+    private boolean isStateUsable() {
+        return corruptionChecker.isHealthy() && state.epoch() >= site.epoch();
     }
 
     @Override

@@ -220,7 +220,12 @@ record PlacementService(
         if (!(change instanceof PlacementChange.BeginMove move)) return Optional.empty();
         ClusterState cluster = localGroups.placement().clusterState();
         ClusterState.Group group = cluster.groups().get(move.group());
-        if (group == null) return Optional.of("group " + move.group().value() + " has no leader");
+        if (group == null)
+            return Optional.of(
+                    "group "
+                            + move.group().value()
+                            + " has no leader; if 'kvctl digest' calls it divided, first choose a"
+                            + " state with 'kvctl group transfer-leader'");
         NodeId from = move.from().orElseThrow();
         NodeId to = move.to().orElseThrow();
         if (SiteState.of(cluster).stream().anyMatch(site -> site.has(from) != site.has(to)))

@@ -238,10 +238,7 @@ public final class MovePlanner {
         int surplus = surplus(group, nodes);
         if (surplus > 0)
             return Optional.of(
-                    new Need(
-                            group,
-                            Reason.COPIES,
-                            Optional.of(leastNeeded(sets.get(group), nodes))));
+                    new Need(group, Reason.COPIES, Optional.of(leastNeeded(group, nodes))));
         Optional<NodeId> dead =
                 nodes.stream()
                         .filter(this::isDead)
@@ -259,13 +256,18 @@ public final class MovePlanner {
         return draining.map(node -> new Need(group, Reason.DRAIN, Optional.of(node)));
     }
 
-    /** The node whose replica a group misses least. Learners go first. */
-    private NodeId leastNeeded(ReplicaSet set, List<NodeId> nodes) {
-        SortedSet<NodeId> learners = NodeId.nodesOf(set.learners());
+    /**
+     * The node whose replica a group misses least. Learners go first. Among equals the leader
+     * stays, because in a diverged group it has the state that the operator has chosen.
+     */
+    private NodeId leastNeeded(GroupId group, List<NodeId> nodes) {
+        SortedSet<NodeId> learners = NodeId.nodesOf(sets.get(group).learners());
+        ClusterState.Group led = cluster.groups().get(group);
         return Collections.max(
                 nodes,
                 Comparator.<NodeId, Boolean>comparing(learners::contains)
                         .thenComparing(cluster.byDispensability(nodes))
+                        .thenComparing(node -> led == null || !led.leader().equals(node))
                         .thenComparingInt(loads::replicas));
     }
 
@@ -286,7 +288,7 @@ public final class MovePlanner {
             return Optional.of("placement is paused");
         if (rings.containsKey(need.group)) return whyWait(rings.get(need.group));
         if (!cluster.groups().containsKey(need.group))
-            return Optional.of("the group has no leader");
+            return Optional.of("the group has no leader, or is divided: see 'kvctl digest'");
         // If the switchover is called off, the group needs this vote again.
         if (need.reason == Reason.COPIES
                 && need.from

@@ -50,6 +50,11 @@ public interface GroupReplica {
         return true;
     }
 
+    /** Whether the replicas have diverged, and the operator has chosen to keep this one's state. */
+    default boolean isStateChosen() {
+        return false;
+    }
+
     /** Reports a changed status of this node's site. Called before the replica handles inputs. */
     default void follow(SiteStatus site) {}
 

@@ -69,7 +69,7 @@ final class PlacementReporter {
             ManagedGroup managed = groups.get(location.group());
             if (managed == null || location.placed().isEmpty()) continue;
             held.add(managed);
-            if (managed.engine.view().leads() && managed.replica.isStateTrusted())
+            if (speaksForGroup(managed))
                 led.put(
                         managed.group,
                         leadership(managed, location, groups.get(GroupId.FIRST).state));
@@ -106,6 +106,16 @@ final class PlacementReporter {
                         replicas);
         reports.add(self, report);
         for (NodeId member : members) host.send(GroupId.FIRST, member, report);
+    }
+
+    /**
+     * Whether this node reports itself as a group's leader, without which no move begins or ends. A
+     * move could drop the only right state of a diverged group. So such a group has no reported
+     * leader until the operator has chosen a state. Moves then replace the other states.
+     */
+    private static boolean speaksForGroup(ManagedGroup managed) {
+        return managed.engine.view().leads()
+                && (managed.replica.isStateTrusted() || managed.replica.isStateChosen());
     }
 
     /**

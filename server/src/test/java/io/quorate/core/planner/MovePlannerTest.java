@@ -5,6 +5,7 @@ import static io.quorate.core.planner.PlannedCluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.ReplicaMove.Reason;
@@ -67,6 +68,16 @@ final class MovePlannerTest {
         cluster.add("", "third");
         cluster.rest();
         cluster.assertSpread(1, 3);
+    }
+
+    /** In a diverged group, the leader has the state that the operator has chosen. */
+    @Test
+    void aGroupWithTooManyReplicasKeepsItsLeaders() {
+        var cluster = new PlannedCluster(3).grow(3, 1).create(1);
+        NodeId leader = cluster.state().groups().get(SECOND).leader();
+        cluster.apply(new PlacementChange.SetCopies(SECOND, 1, new TreeSet<>()));
+        cluster.rest();
+        assertEquals(leader, cluster.state().groups().get(SECOND).leader());
     }
 
     @Test

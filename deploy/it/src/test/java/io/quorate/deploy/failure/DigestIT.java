@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.Placement;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.RowCorruptor;
@@ -110,6 +114,51 @@ class DigestIT {
             kept.await(DEADLINE, "takes writes", () -> put(cluster).exitCode() == 0);
             assertAlike(cluster);
         }
+    }
+
+    @Test
+    @Timeout(600)
+    void aDividedPlacedGroupMovesOnlyOnceAStateIsChosen() throws IOException, RocksDBException {
+        try (var cluster = LocalCluster.started("divided-placed", 3);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            cluster.awaitNewestVersion();
+            client.keyspaces().createPlaced("orders", KeyspaceLimits.NONE, 2, "");
+            Eventually.holds(() -> cluster.kvctl(0, "put", "--keyspace", "orders", "k", "old"));
+            Placement.Group group = client.placement().status().groups().getFirst();
+            KvdNode kept = cluster.node(group.replicas().getFirst());
+            KvdNode wrong = cluster.node(group.replicas().getLast());
+            awaitBothAlike(cluster);
+            wrong.terminate();
+            RowCorruptor.diverge(wrong, group.number());
+            cluster.start(wrong);
+            kept.await(DEADLINE, "differs", () -> kept.metric("quorate_states_divided") == 1);
+
+            Eventually.holds(
+                    () ->
+                            assertEquals(
+                                    "", client.placement().status().groups().getFirst().leader()));
+            Eventually.holds(
+                    () -> {
+                        ProgramResult drain =
+                                cluster.kvctl(
+                                        3, "member", "drain", wrong.id(), "--wait", "--timeout=1s");
+                        assertTrue(drain.toString().contains("still working"), drain::toString);
+                    });
+
+            Eventually.holds(
+                    () -> cluster.kvctl(0, "group", "transfer-leader", "orders", kept.id()));
+            cluster.kvctl(0, "member", "drain", wrong.id(), "--wait");
+            Eventually.holds(() -> cluster.kvctl(0, "put", "--keyspace", "orders", "k", "new"));
+            awaitBothAlike(cluster);
+        }
+    }
+
+    private static void awaitBothAlike(LocalCluster cluster) {
+        Eventually.holds(
+                () -> {
+                    String told = cluster.kvctl(0, "digest", "--keyspace", "orders").text();
+                    assertEquals(2, DIGEST.matcher(told).results().count(), told);
+                });
     }
 
     /** A member may miss a comparison between two in which both report. */

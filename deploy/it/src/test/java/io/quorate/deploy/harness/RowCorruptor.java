@@ -45,8 +45,26 @@ public final class RowCorruptor {
         flip(node.dataDir().resolve("groups/" + group), "default", "d"::equals);
     }
 
+    /** Changes a group's first value, and deletes the digest, so that no scrub finds the change. */
+    public static void diverge(KvdNode node, int group) throws IOException, RocksDBException {
+        edit(
+                node.dataDir().resolve("groups/" + group),
+                (db, handles) -> {
+                    flip(db, find("latest", handles), _ -> true);
+                    db.delete("d".getBytes(StandardCharsets.UTF_8));
+                });
+    }
+
+    private interface Edit {
+        void apply(RocksDB db, List<ColumnFamilyHandle> handles) throws RocksDBException;
+    }
+
     private static void flip(Path states, String family, Predicate<String> isTarget)
             throws IOException, RocksDBException {
+        edit(states, (db, handles) -> flip(db, find(family, handles), isTarget));
+    }
+
+    private static void edit(Path states, Edit edit) throws IOException, RocksDBException {
         RocksDB.loadLibrary();
         String store = live(states).toString();
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
@@ -59,7 +77,7 @@ public final class RowCorruptor {
         try (var options = new DBOptions();
                 var flush = new FlushOptions();
                 var db = RocksDB.open(options, store, families, handles)) {
-            flip(db, find(family, handles), isTarget);
+            edit.apply(db, handles);
             db.flush(flush, handles);
             handles.forEach(ColumnFamilyHandle::close);
         }
