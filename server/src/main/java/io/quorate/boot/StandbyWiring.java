@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.file.DiskReserve;
 import io.quorate.api.grpc.GrpcServers;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.console.RecentEvents;
@@ -10,6 +11,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.store.Store;
 import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
@@ -46,6 +48,10 @@ final class StandbyWiring implements StandbyHost {
     private static final long RETRY_SECONDS = 1;
 
     private final Path dataDir;
+
+    /** The space that a promotion needs: a new segment after the restart, and room for flushes. */
+    private final long promotionBytes;
+
     private final NodeThreads threads;
     private final GrpcPeers peers;
     private final GroupReconciler reconciler;
@@ -63,6 +69,8 @@ final class StandbyWiring implements StandbyHost {
             GroupReconciler reconciler,
             RecentEvents events) {
         this.dataDir = storage.directory().path();
+        this.promotionBytes =
+                storage.journal().limits().segmentBytes() + Store.DELETES_FREE_BYTES_MIN;
         this.threads = threads;
         this.peers = peers;
         this.reconciler = reconciler;
@@ -172,7 +180,8 @@ final class StandbyWiring implements StandbyHost {
 
     @Override
     public boolean hasSpace() {
-        return threads.loop().scheduler().hasSpace();
+        return threads.loop().scheduler().hasSpace()
+                || DiskReserve.hasLeft(dataDir, promotionBytes);
     }
 
     @Override

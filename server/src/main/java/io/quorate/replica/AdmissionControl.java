@@ -118,7 +118,7 @@ final class AdmissionControl {
      */
     void admit(ReplicaInput.Change request, Consumer<TargetMembership> start) {
         Optional<Failure> error = whyNotLead().or(this::whyNotPropose);
-        if (error.isPresent()) {
+        if (error.isPresent() && !mayChangeDespite(error.get())) {
             request.refuse(error.get());
             return;
         }
@@ -132,6 +132,13 @@ final class AdmissionControl {
                 else refuseOrRedirect(request, new Failure.WouldLoseHealthyMajority());
             }
         }
+    }
+
+    /** Whether the failure is a full disk whose reserve has room for a membership change. */
+    private boolean mayChangeDespite(Failure failure) {
+        return failure instanceof Failure.NoSpace
+                && !leaderHealth.isStuckWithoutSpace()
+                && FullDiskPolicy.allowsMembershipChange(state);
     }
 
     /** Whether the change is a site switchover while the cluster version is too old for one. */

@@ -4,11 +4,11 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Decision;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Usage;
-import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
@@ -17,10 +17,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which commands a leader with a full disk still accepts: those that free space, and their
- * prerequisites. These commands use the node's reserved disk space. A delete needs space at first,
- * because it copies the old values into the MVCC history. So when the reserve runs low, deletes are
- * refused, to leave space for a compaction. An instance lasts one event loop iteration.
+ * Decides which commands a leader with a full disk still accepts: those that free space, those that
+ * add members or move replicas, and their prerequisites. These commands use the node's reserved
+ * disk space. A delete needs space at first, because it copies the old values into the MVCC
+ * history. So when the reserve runs low, deletes are refused, to leave space for a compaction. An
+ * instance lasts one event loop iteration.
  */
 final class FullDiskPolicy {
 
@@ -34,7 +35,7 @@ final class FullDiskPolicy {
     private static final int HISTORY_ROW_BYTES = 32;
 
     private enum Need {
-        /** The command needs no free space: it frees space, or must precede a command that does. */
+        /** The command needs next to no space: it frees space, or leads to a step that does. */
         NOTHING,
         /** The command needs space for one row: a client or lease renewal, or an account change. */
         ROW,
@@ -89,6 +90,11 @@ final class FullDiskPolicy {
                 : Optional.empty();
     }
 
+    /** Whether the reserve has room for a membership change, which may bring a disk with space. */
+    static boolean allowsMembershipChange(KeyValueMachine state) {
+        return state.freeBytes() >= COMPACTION_BYTES_MIN;
+    }
+
     /** Whether a command writes one row and adds no history, as a lease keep-alive does. */
     boolean isRenewal(Bytes command) {
         return need(CommandCodec.decode(command)) == Need.ROW;
@@ -103,12 +109,24 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
-            case Command.ChangePlacement(PlacementChange.DeletePartitions _) -> Need.NOTHING;
-            case Command.ChangePlacement(PlacementChange.MarkLost _) -> Need.NOTHING;
             // The deletion of a keyspace waits for its last revision to be recorded.
             case Command.RecordRevision _ -> Need.NOTHING;
             // A hold on history keeps a compaction from freeing space, so it must be able to end.
             case Command.HoldHistory hold -> hold.isRelease() ? Need.NOTHING : Need.FREE_SPACE;
+            // A replica that moves away frees its space. Its target first needs a zone and a site.
+            case Command.ChangePlacement _,
+                    Command.AlterRing _,
+                    Command.ChangeRing _,
+                    Command.SetZones _,
+                    Command.SetSites _,
+                    Command.RaiseVersion _ ->
+                    Need.NOTHING;
+            // A diverged group takes no deletes, so it must be able to end the divergence.
+            case Command.KeepState _ -> Need.NOTHING;
+            case Command.CompareDigests _ ->
+                    state.digestVerdict() instanceof DigestVerdict.Consistent
+                            ? Need.FREE_SPACE
+                            : Need.ROW;
             // These commands delete the keys of expired leases, and recording those deletes takes
             // space. But the same commands also free space, by purging the rows of deleted
             // keyspaces. So they are allowed on a full disk while a purge is pending.

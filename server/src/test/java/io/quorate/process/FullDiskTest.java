@@ -5,11 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.quorate.adapter.rocks.RocksStore;
 import io.quorate.adapter.rocks.TestStores;
+import io.quorate.cli.Kvctl;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvClient;
 import io.quorate.core.Bytes;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
@@ -26,10 +31,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -101,6 +110,59 @@ class FullDiskTest {
             server.await("smaller", () -> Math.abs(tableMib() - keptMib) < OLD_KEYS / 4);
             server.await("taking writes", () -> isDone(server, caller, put(0)));
         }
+    }
+
+    @Test
+    void aFullMemberGivesItsGroupsToANewOneAndTakesWritesAgain() throws IOException {
+        String[] flags = {"--journal-segment-size", "8MiB", "--journal-tail", "8MiB"};
+        // The planner gives nothing to a disk that is mostly full, as that of the tests may be.
+        Path empty = Files.createDirectory(directory.resolve("empty"));
+        assertTrue(runs("mount -t tmpfs -o size=1g empty " + empty));
+        try (var full = new ServerProcess(volume, 10_000, flags);
+                var added = full.joining(empty, flags)) {
+            List<String> engines = List.of("raft", "paxos");
+            for (String engine : engines)
+                kvctl(
+                        full,
+                        "keyspace create " + engine + " --group new --copies 1 --engine " + engine);
+            try (var client = KvClient.builder().endpoints(List.of(full.clientAddress())).build()) {
+                var value = io.quorate.client.Bytes.wrap(new byte[1 << 20]);
+                for (int i = 0; i < 2 * OLD_KEYS; i++) {
+                    var key = io.quorate.client.Bytes.utf8("k" + i);
+                    client.with(client.options().withTimeout(Duration.ofMinutes(1)))
+                            .keyspace(engines.get(i % 2))
+                            .put(key, value);
+                }
+            }
+            long most = volume.toFile().getUsableSpace() - (120 << 20);
+            assertTrue(runs("fallocate -l " + most + " " + volume + "/filler"));
+            full.await("full", () -> full.metric("quorate_disk_wal_full") == 1);
+
+            kvctl(full, "member add --learner --wait n2=127.0.0.1:" + added.peerPort());
+            kvctl(full, "member drain n1 --wait");
+            full.await("with space", () -> full.metric("quorate_disk_wal_full") == 0);
+            for (String keyspace : List.of("default", "raft", "paxos"))
+                kvctl(full, "put after all --keyspace " + keyspace);
+        } finally {
+            runs("umount --lazy " + empty);
+        }
+    }
+
+    /**
+     * Repeats a command until it succeeds: a young cluster refuses some until its version rises.
+     */
+    private static void kvctl(ServerProcess server, String line) {
+        String words = line + " --timeout 60s --endpoints " + server.clientAddress();
+        var streams =
+                new Streams(
+                        InputStream.nullInputStream(),
+                        System.out,
+                        new PrintWriter(System.err, true, UTF_8),
+                        false,
+                        false,
+                        false,
+                        Map.of());
+        server.await(words, () -> Kvctl.run(words.split(" ", -1), streams) == 0);
     }
 
     @Test

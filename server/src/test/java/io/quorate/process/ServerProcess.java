@@ -53,8 +53,23 @@ final class ServerProcess implements AutoCloseable {
      * @param flags more of kvd's
      */
     ServerProcess(Path directory, int descriptors, String... flags) {
+        this("n1", directory, flags);
+        command.addAll(List.of("--initial-cluster", "n1=127.0.0.1:" + peerPort));
+        start(descriptors);
+    }
+
+    /** Starts n2, which waits to be added to this member's cluster. */
+    ServerProcess joining(Path directory, String... flags) {
+        var second = new ServerProcess("n2", directory, flags);
+        second.command.addAll(List.of("--join", clientAddress()));
+        second.command.addAll(List.of("--peer-listen", "127.0.0.1:" + second.peerPort));
+        second.process.start(second.command);
+        return second;
+    }
+
+    private ServerProcess(String id, Path directory, String... flags) {
         log = directory.resolve("log");
-        process = new NodeProcess("n1", "127.0.0.1:" + httpPort, log);
+        process = new NodeProcess(id, "127.0.0.1:" + httpPort, log);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(launcherOptions());
         command.addAll(
@@ -64,14 +79,12 @@ final class ServerProcess implements AutoCloseable {
                         "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add("io.quorate.boot.Main");
-        command.addAll(List.of("--id", "n1", "--data-dir", directory.resolve("data").toString()));
-        command.addAll(List.of("--initial-cluster", "n1=127.0.0.1:" + peerPort));
+        command.addAll(List.of("--id", id, "--data-dir", directory.resolve("data").toString()));
         command.addAll(List.of("--client-listen", clientAddress()));
         command.addAll(List.of("--http-listen", "127.0.0.1:" + httpPort));
         command.addAll(List.of(flags));
         if (!command.contains("--election-timeout"))
             command.addAll(List.of("--election-timeout", "2s"));
-        start(descriptors);
     }
 
     /** Kills it, and starts it again with another limit. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.store.Store;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.digest.DigestLimits;
 import io.quorate.replica.snapshot.SnapshotEvent;
@@ -100,6 +101,19 @@ final class DivergenceResolverTest {
         cluster.putUntilDone("after", "it");
         assertFalse(right.hasBeenReplaced());
         assertFalse(hasOffered(wrong));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDivisionEndsOnFullDisks(EngineKind kind) {
+        divergeWithOneBehind(kind);
+        for (ReplicaMember member : cluster.members()) {
+            member.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
+            member.post(new ReplicaInput.JournalSpace(false));
+        }
+        choose(right);
+        cluster.runUntil("the end of the division", wrong::hasBeenReplaced);
+        assertFalse(right.hasBeenReplaced());
     }
 
     @ParameterizedTest

@@ -199,8 +199,10 @@ public final class ErrorMessages {
             case STATES_DIVIDED ->
                     "See 'kvctl digest'. Make the member with the right data the leader with 'kvctl"
                             + " transfer-leader', then replace or remove the others with 'kvctl"
-                            + " member'";
-            case NO_SPACE -> "Free space on the members' disks; reads still work";
+                            + " member', or in a placed group with 'kvctl group move'";
+            case NO_SPACE ->
+                    "Free space on the members' disks, or add a member and move placed groups to"
+                            + " it; reads still work";
             case UNSUPPORTED, PROTOCOL_BROKEN, OTHER ->
                     "Compare the versions that 'kvctl version' and 'kvctl status' show";
             case KEYSPACE_NOT_FOUND -> "Check --keyspace; see 'kvctl keyspace list'";

@@ -45,6 +45,15 @@ public final class DiskReserve {
     }
 
     /**
+     * Whether a disk that counts as full has this much of its reserve left. False if it shows more
+     * than the reserve, because then a hidden quota or an error has made it count as full.
+     */
+    public static boolean hasLeft(Path directory, long bytes) {
+        long free = freeBytes(directory);
+        return free >= bytes && free < BYTES + MARGIN_BYTES;
+    }
+
+    /**
      * Whether a directory has enough space to resume writes, under any kind of quota. This is slow:
      * it writes a temporary file the size of the reserve plus the margin. The bytes are random, so
      * that the file system cannot compress them.

@@ -136,8 +136,13 @@ final class RingContext {
         return acceptsEdits() && (is(ReplicaCondition.SERVING) || is(ReplicaCondition.JOINING));
     }
 
+    /**
+     * Whether this member can store more now. A replica must catch up before it can move away, so
+     * an alteration may use a part of a full disk's reserve.
+     */
     boolean acceptsEdits() {
-        return hasSpace && !buffer.isCongested();
+        boolean fits = hasSpace || (ring().isChanging() && stored.hasSpaceForAlterations());
+        return fits && !buffer.isCongested();
     }
 
     /** Whether a delete can be stored. Deletes free space, so they may use the disk's reserve. */

@@ -146,6 +146,11 @@ public final class RingStore implements RowStore {
         return store.freeBytes() >= Store.DELETES_FREE_BYTES_MIN;
     }
 
+    @Override
+    public boolean hasSpaceForAlterations() {
+        return store.freeBytes() >= 2 * Store.DELETES_FREE_BYTES_MIN;
+    }
+
     private static Bytes verifiedRow(Bytes storeKey, Bytes stored) {
         return RingStoreLayout.verified(storeKey, stored)
                 .orElseThrow(() -> new CorruptRowException(userKey(storeKey)));

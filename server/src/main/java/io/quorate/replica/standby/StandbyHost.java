@@ -38,6 +38,7 @@ public interface StandbyHost {
     /** Whether this node was removed from the cluster, as its log or a member says. */
     boolean isRemoved();
 
+    /** Whether the disk has room for a promotion, which may use the reserve of a full disk. */
     boolean hasSpace();
 
     /** Stores a state durably, however long that takes, and then runs an action on the loop. */

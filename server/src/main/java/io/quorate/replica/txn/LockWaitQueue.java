@@ -220,8 +220,8 @@ public final class LockWaitQueue {
             boolean takesLocks = CommandCodec.takesLocks(write.command());
             boolean isBlocked =
                     isLocked(next.keys())
-                            || waitingStreams.contains(write.callback().order())
                             || (takesLocks && state.delaysExpiry(next.keys()))
+                            || waitingStreams.contains(write.callback().order())
                             || (takesLocks
                                     && wanted.conflictsWith(next.keys())
                                     && !places.containsKey(next.keys()));

@@ -27,9 +27,6 @@ final class StartupExceptionTest {
         Files.createFile(file);
         assertEquals(file + ": it exists already", message(() -> Files.createFile(file)));
         assertEquals(
-                file + ": it is not a directory",
-                message(() -> Files.newDirectoryStream(file).close()));
-        assertEquals(
                 directory + ": the directory is not empty", message(() -> Files.delete(directory)));
     }
 

@@ -16,6 +16,7 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingValues;
+import io.quorate.core.store.Store;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -77,6 +78,21 @@ class AlterationTest extends RingFixture {
         assertAllConvergeTo("milk");
         assertEquals(List.of(a.id), cluster.ring.holders());
         for (RingNode former : cluster.nodes.subList(1, 6)) assertEquals(0, former.status().keys());
+    }
+
+    @Test
+    void aReplicaThatLagsOnAFullDiskMovesAwayWhileItsReserveLasts() {
+        begin(4, new RingSettings(3, 2, 2, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        a.post(new ReplicaInput.JournalSpace(false));
+        a.disk.store.leaveFree(2 * Store.DELETES_FREE_BYTES_MIN - 1);
+        put(b, 2, "milk");
+        alter(2, 2, b, c, cluster.nodes.getLast());
+        time.advance(10_000);
+        assertEquals(List.of(a.id, b.id, c.id), cluster.ring.holders());
+
+        a.disk.store.leaveFree(2 * Store.DELETES_FREE_BYTES_MIN);
+        await(() -> !cluster.ring.holders().contains(a.id));
+        assertAllConvergeTo("milk");
     }
 
     @Test

@@ -37,7 +37,6 @@ final class EndpointErrors {
         refusals.put(endpoint.address(), message);
         note(endpoint, message);
         if (OF_LEADER.contains(reason)) ofLeader = Optional.of(new LeaderRefusal(endpoint, reason));
-        else ofLeader = ofLeader.filter(earlier -> !earlier.endpoint().equals(endpoint));
         return OF_OTHERS.contains(reason)
                 ? ofLeader.map(LeaderRefusal::reason).orElse(reason)
                 : reason;
@@ -61,6 +60,7 @@ final class EndpointErrors {
     /** Records an endpoint's latest error. */
     void note(Endpoint endpoint, String problem) {
         ofSignIn = "";
+        ofLeader = ofLeader.filter(earlier -> !earlier.endpoint().equals(endpoint));
         if (last.isEmpty()) last = new LinkedHashMap<>();
         last.put(endpoint.address(), problem);
     }

@@ -63,6 +63,9 @@ public interface RowStore {
     /** Whether the disk, even if too full for other writes, has reserve space for deletes. */
     boolean hasSpaceForDeletes();
 
+    /** Whether a full disk has reserve space for an alteration, beyond that for deletes. */
+    boolean hasSpaceForAlterations();
+
     Optional<Hint> hint(Hint.Id id);
 
     /** The first page of hints for one replica. {@code seat} is its position in the replica set. */
