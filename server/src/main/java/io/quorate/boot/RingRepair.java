@@ -70,7 +70,7 @@ final class RingRepair {
                         NodeEvents.DAMAGE_ADVICE);
             isReported = true;
             if (nowNanos >= nextAttemptNanos && hasOtherCopy()) salvage();
-        } else if (keepsDamaged && replica.status().condition() == ReplicaCondition.SERVING) {
+        } else if (keepsDamaged && !isMerging()) {
             keepsDamaged = false;
             work.submit(
                     directories -> {
@@ -79,6 +79,11 @@ final class RingRepair {
                     },
                     _ -> {});
         }
+    }
+
+    private boolean isMerging() {
+        ReplicaCondition condition = replica.status().condition();
+        return condition != ReplicaCondition.SERVING && condition != ReplicaCondition.OUTSIDE;
     }
 
     private boolean hasOtherCopy() {

@@ -42,8 +42,8 @@ record StartupLogs(
         if (isAlone && recovered.hole().isPresent())
             LOG.error(
                     "group={} has lost records of the journal, and no other voter can repair it. It"
-                            + " takes no writes, and the journal grows: export its keyspace with"
-                            + " --consistency eventual, and delete the keyspace",
+                            + " takes no writes, and the journal grows: see 'A group without"
+                            + " another copy' in docs/operators/corruption.md",
                     group.value());
         return recovered;
     }
