@@ -86,6 +86,11 @@ final class NightlyCampaign {
         run("recoveries", from(RunPlan.RECOVERY_SEEDS_FROM), Situation.ofRecoveries());
     }
 
+    @Test
+    void lostGroups() throws IOException {
+        run("lost-groups", from(RunPlan.LOST_GROUP_SEEDS_FROM), Situation.ofLostGroups());
+    }
+
     private static Seeds from(long first) {
         return new Seeds(BOTH, first + SEED, 1, SEEDS);
     }

@@ -6,7 +6,6 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
@@ -122,8 +121,12 @@ final class PromotionPhase {
     }
 
     void run() {
+        Optional<Set<NodeId>> victims =
+                world.randomness().seed() < RunPlan.LOST_GROUP_SEEDS_FROM
+                        ? Optional.empty()
+                        : Optional.of(new GroupLossTrigger(groups, cluster).awaitVictims());
         healer.endFaults();
-        String site = loseASite();
+        String site = loseASite(victims);
         if (standbys.isEmpty()) return;
         boolean linkReturns = random.nextInt(4) == 0 && lost.isEmpty();
         if (linkReturns) restoreLinksOnceFrozen();
@@ -152,8 +155,11 @@ final class PromotionPhase {
         probeOldSite();
         List<SimulatedHost> voters =
                 new ArrayList<>(chosen.members().ids().stream().map(cluster::host).toList());
-        boolean hasLostGroups = deleteLostGroups(voters);
+        boolean hasLostGroups = new LostGroupPhase(world, waiter, check, voters).run();
         requireService(voters);
+        check.losses().requireWholeTxns(voters.getFirst().storage().roster().consensusGroups());
+        if (check.losses().hasMetHalfCommitted())
+            world.hit(Situation.LOST_GROUP_LEFT_A_COMMIT_OPEN);
         if (txns.isPresent() && !operator.allowsTorn() && !hasLostGroups) {
             txns.get().requireWhole(group -> states(voters, group).stream().findFirst());
             world.hit(Situation.PROMOTION_KEPT_TXNS_WHOLE);
@@ -178,7 +184,8 @@ final class PromotionPhase {
     }
 
     /** Returns the name of the site that is left. Its nodes are healed, and hear no client. */
-    private String loseASite() {
+    private String loseASite(Optional<Set<NodeId>> victims) {
+
         Members members = groups.first().memberships().committedMembers();
         if (groups.standby().isEmpty()
                 || (groups.placement().isPresent() && random.nextInt(3) == 0)) {
@@ -201,7 +208,9 @@ final class PromotionPhase {
                     lost.isPresent()
                             && isInSite
                             && members.find(host.id()).isPresent()
-                            && (host.isLost() || random.nextBoolean());
+                            && (host.isLost()
+                                    || victims.map(its -> its.contains(host.id()))
+                                            .orElseGet(random::nextBoolean));
             if (isNamed) lost.get().add(host.id());
             if (host.isLost() || members.isRemoved(host.id())) cluster.retire(host);
             else (isInSite && !isNamed ? standbys : others).add(host);
@@ -267,40 +276,6 @@ final class PromotionPhase {
                 && groups.first().memberships().committedMembers().find(node).isPresent()
                 && (groups.standby().isEmpty()
                         || cluster.host(node).storage().roster().sites().of(node).equals(site));
-    }
-
-    /**
-     * The operator deletes the keyspaces that have no replica left. Returns whether there were any.
-     */
-    private boolean deleteLostGroups(List<SimulatedHost> hosts) {
-        waiter.until(
-                "a promoted directory",
-                () ->
-                        hosts.stream()
-                                .allMatch(
-                                        host ->
-                                                host.storage()
-                                                        .roster()
-                                                        .sites()
-                                                        .firstEpoch()
-                                                        .isPresent()));
-        Set<GroupId> kept = check.plan().orElseThrow().sources().keySet();
-        List<KeyspaceLocation> gone =
-                hosts.getFirst().storage().roster().locations().stream()
-                        .filter(its -> its.placed().isPresent() && !kept.contains(its.group()))
-                        .toList();
-        for (KeyspaceLocation location : gone) {
-            world.hit(Situation.PLACED_GROUP_LOST);
-            var delete = new Command.DeleteKeyspace(location.keyspace().id());
-            waiter.until(
-                    "an end of the lost " + location.group(),
-                    () -> {
-                        if (retries.tryAcquire())
-                            hosts.forEach(host -> host.propose(GroupId.FIRST, delete, () -> {}));
-                        return hasEnded(hosts, location.group());
-                    });
-        }
-        return !gone.isEmpty();
     }
 
     /** The groups that go on. No node of a run opens one that the old history has never created. */

@@ -61,6 +61,9 @@ public record RunPlan(
     /** The first seed with placed groups in one site, which loses majorities and recovers. */
     public static final long RECOVERY_SEEDS_FROM = 7 * TXN_SEEDS_FROM;
 
+    /** The first such seed that loses all replicas of one group, at a bad moment. */
+    public static final long LOST_GROUP_SEEDS_FROM = 8 * TXN_SEEDS_FROM;
+
     private static final int OPERATIONS_MIN = 500;
 
     /** A transaction across groups takes many entries, and a hit in a cache none. */

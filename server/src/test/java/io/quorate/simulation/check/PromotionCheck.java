@@ -34,6 +34,7 @@ public final class PromotionCheck {
 
     private final SimulatedGroups groups;
     private final SimulatedCluster cluster;
+    private final LossCheck losses;
     private final Map<Position, Entry> entries = new HashMap<>();
     private final Map<Position, Digest> digests = new HashMap<>();
     private Optional<PromotionPlan> plan = Optional.empty();
@@ -45,7 +46,12 @@ public final class PromotionCheck {
     public PromotionCheck(SimulatedGroups groups, SimulatedCluster cluster) {
         this.groups = groups;
         this.cluster = cluster;
+        losses = new LossCheck(groups);
         kept = new KeptWritesCheck(groups, cluster);
+    }
+
+    public LossCheck losses() {
+        return losses;
     }
 
     /** The plan, once any node has stored it as chosen. */
@@ -111,6 +117,7 @@ public final class PromotionCheck {
 
     private void chosen(PromotionPlan first) {
         plan = Optional.of(first);
+        losses.chosen(first);
         kept.chosen(first);
         first.sources()
                 .forEach(
@@ -162,7 +169,9 @@ public final class PromotionCheck {
 
     /** The engine of a promoted node asks for something. */
     public void effect(SimulatedHost host, GroupId group, NodeId replica, Effect effect) {
-        if (!(effect instanceof Effect.Apply apply) || isLeftOut(group, replica)) return;
+        if (!(effect instanceof Effect.Apply apply)
+                || isLeftOut(group, replica)
+                || losses.isRecreated(group, replica)) return;
         for (Entry entry : apply.entries()) {
             Entry before = entries.putIfAbsent(new Position(group, entry.index()), entry);
             InvariantViolation.require(
@@ -192,6 +201,9 @@ public final class PromotionCheck {
 
     /** A promoted node has applied a batch. */
     public void applied(SimulatedHost host, GroupId group, NodeId replica, KeyValueMachine state) {
+        if (state.epoch() == epoch() && !isLeftOut(group, replica))
+            losses.applied(group, replica, state);
+        if (losses.isRecreated(group, replica)) return;
         if (isLeftOut(group, replica)) {
             InvariantViolation.require(
                     state.epoch() < epoch(), "%s was left out of %s, and goes on", replica, group);

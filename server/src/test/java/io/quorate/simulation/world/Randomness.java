@@ -16,6 +16,10 @@ public final class Randomness {
         this.seed = seed;
     }
 
+    public long seed() {
+        return seed;
+    }
+
     /** The generator of a component, which asks for it once. */
     public SplittableRandom of(String component) {
         return new SplittableRandom(mix(seed ^ mix(component.hashCode())));

@@ -343,7 +343,10 @@ public enum Situation {
     PROMOTION_WAS_FORCED(false),
     CLUSTER_RECOVERED(false),
     PLACED_GROUP_LOST(false),
-    RECOVERY_KEPT_A_TAIL(false);
+    RECOVERY_KEPT_A_TAIL(false),
+    LOST_GROUP_HAD_AN_EMPTY_REPLICA(false),
+    LOST_GROUP_RECREATED(false),
+    LOST_GROUP_LEFT_A_COMMIT_OPEN(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -400,6 +403,11 @@ public enum Situation {
     /** Those that the seeds with a recovery in one site must meet. */
     public static Set<Situation> ofRecoveries() {
         return EnumSet.of(CLUSTER_RECOVERED, RECOVERY_KEPT_A_TAIL);
+    }
+
+    /** Those that the seeds are for which lose all replicas of a group. */
+    public static Set<Situation> ofLostGroups() {
+        return EnumSet.of(LOST_GROUP_HAD_AN_EMPTY_REPLICA, LOST_GROUP_RECREATED);
     }
 
     /** Whether a large campaign must meet it. */
