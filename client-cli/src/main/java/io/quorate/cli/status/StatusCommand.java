@@ -67,6 +67,10 @@ public final class StatusCommand extends Subcommand {
             printError("UNAVAILABLE", health.get().summary());
             return ExitCode.UNREACHABLE;
         }
+        if (health.isPresent() && health.get().hasLostData()) {
+            streams().flush();
+            return refuse("KEYSPACE_LOST", health.get().summary());
+        }
         if (cluster.anyResponded()) return ExitCode.DONE;
         if (!wantsJson()) {
             printNote(
