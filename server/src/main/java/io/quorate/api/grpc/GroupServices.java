@@ -126,7 +126,8 @@ final class GroupServices {
                 LeasesGrpc.bindService(leases),
                 HistoryGrpc.bindService(history),
                 LoadingGrpc.bindService(
-                        new LoadingService(context, group.state(), local.firstState())),
+                        new LoadingService(
+                                context, group.state(), local.firstState(), node.access().sync())),
                 LocksGrpc.bindService(locks),
                 ElectionsGrpc.bindService(locks),
                 ClusterGrpc.bindService(new ClusterService(context, description, checks)),

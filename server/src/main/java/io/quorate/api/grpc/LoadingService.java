@@ -2,12 +2,14 @@ package io.quorate.api.grpc;
 
 import com.google.protobuf.MessageLite;
 
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.api.group.ViewReads;
 import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
+import io.quorate.auth.RightsSync;
 import io.quorate.call.FailureCallback;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceDump;
@@ -60,7 +62,8 @@ import java.util.function.IntConsumer;
  * @param own this node's state of the group
  * @param first this node's state of group 1
  */
-record LoadingService(GroupContext group, KeyValueMachine own, KeyValueMachine first)
+record LoadingService(
+        GroupContext group, KeyValueMachine own, KeyValueMachine first, RightsSync sync)
         implements LoadingGrpc.AsyncService {
 
     /** The most bytes of a request that one command takes, unless its first item has more. */
@@ -198,6 +201,21 @@ record LoadingService(GroupContext group, KeyValueMachine own, KeyValueMachine f
 
     @Override
     public void load(LoadRequest request, StreamObserver<LoadResponse> responses) {
+        if (!request.hasLeases() || !accounts().isEnabled()) {
+            submit(request, responses);
+            return;
+        }
+        // The owner of a lease may have been added a moment ago.
+        Runnable inCall = Context.current().wrap(() -> submit(request, responses));
+        sync.catchUp(
+                request.getSerializedSize(),
+                isCurrent -> {
+                    if (isCurrent) Responses.checked(responses, inCall);
+                    else Responses.fail(responses, group.failures().of(new Failure.NotConfirmed()));
+                });
+    }
+
+    private void submit(LoadRequest request, StreamObserver<LoadResponse> responses) {
         Permit permit = Permit.ofCall();
         IntConsumer submit =
                 keyspace -> {
