@@ -138,9 +138,9 @@ class RecreatedKeyspaceIT {
     void httpGoesOnOnlyInTheGroupThatItNames() throws IOException, InterruptedException {
         Header old = create("own", Kind.OWN_GROUP);
         Header now = recreate("own", Kind.OWN_GROUP);
-        for (String rest : List.of("range/own?revision=1", "watch/own?from_revision=2")) {
-            assertEquals(404, status(rest + "&group=" + old.group()));
-            assertEquals(200, status(rest + "&group=" + now.group()));
+        for (String rest : List.of("range/own?revision=", "watch/own?from_revision=")) {
+            assertEquals(404, status(rest + now.revision() + "&group=" + old.group()));
+            assertEquals(200, status(rest + now.revision() + "&group=" + now.group()));
         }
     }
 
