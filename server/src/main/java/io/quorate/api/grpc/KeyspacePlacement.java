@@ -406,6 +406,9 @@ final class KeyspacePlacement {
         Optional<NodeReports.Leader> leader =
                 placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
         if (leader.isEmpty()) return Optional.of(withoutSize(location));
+        // The last report of a silent leader may lack any number of writes.
+        boolean isSilent = !localGroups.placement().reports().isUp(leader.get().node());
+        if (isSilent) return leader.get().report().contents().map(_ -> withoutSize(location));
         return leader.get()
                 .report()
                 .contents()
