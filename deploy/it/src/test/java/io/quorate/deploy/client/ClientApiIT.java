@@ -100,7 +100,12 @@ class ClientApiIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {ReleasedDistribution.SECOND, ReleasedDistribution.THIRD})
+    @ValueSource(
+            strings = {
+                ReleasedDistribution.SECOND,
+                ReleasedDistribution.THIRD,
+                ReleasedDistribution.FOURTH
+            })
     void programsOfALaterReleaseStillCompileAndRun(String release) {
         assertNoBreak(compare(jars(ReleasedDistribution.home(release), JARS)));
     }

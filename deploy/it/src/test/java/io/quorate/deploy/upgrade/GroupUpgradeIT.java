@@ -49,7 +49,8 @@ class GroupUpgradeIT {
     @ParameterizedTest
     @CsvSource({
         ReleasedDistribution.SECOND + ", " + ClusterVersion.WITH_GROUPS,
-        ReleasedDistribution.THIRD + ", " + ClusterVersion.WITH_SITES
+        ReleasedDistribution.THIRD + ", " + ClusterVersion.WITH_SITES,
+        ReleasedDistribution.FOURTH + ", " + ClusterVersion.WITH_PLACEMENT
     })
     @Timeout(900)
     void nothingIsLostInAnyKindOfKeyspace(String release, int itsVersion) {
@@ -68,6 +69,10 @@ class GroupUpgradeIT {
                                         name.equals("prefs") ? batching : client,
                                         name,
                                         options));
+                if (itsVersion >= ClusterVersion.WITH_PLACEMENT) {
+                    create(cluster, client, "placed", "--group new --copies 3");
+                    create(cluster, client, "people", "--partitions 2");
+                }
                 writers.put("default", new RecordingWriter(client.keyspace("default"), 1));
                 restart(cluster, client, "n1", Distribution.home());
                 restart(cluster, client, "n2", Distribution.home());

@@ -55,7 +55,11 @@ class ReleasedDataIT {
                     ReleasedDistribution.THIRD,
                     List.of(
                             "default", "orders", "ledger", "votes", "carts", "prefs", "views",
-                            "baskets"));
+                            "baskets"),
+                    ReleasedDistribution.FOURTH,
+                    List.of(
+                            "default", "orders", "ledger", "votes", "carts", "prefs", "views",
+                            "baskets", "people", "logs", "tenant"));
 
     private Path released;
 
@@ -86,7 +90,8 @@ class ReleasedDataIT {
     @CsvSource({
         ReleasedDistribution.FIRST + ", since, today",
         ReleasedDistribution.SECOND + ", greeting, hello again",
-        ReleasedDistribution.THIRD + ", greeting, hello again"
+        ReleasedDistribution.THIRD + ", greeting, hello again",
+        ReleasedDistribution.FOURTH + ", greeting, hello again"
     })
     void everyMemberAnswersAsThatReleaseDidAndItsClientWorks(
             String release, String key, String value) throws IOException {
@@ -94,7 +99,7 @@ class ReleasedDataIT {
         List<NodeEnvironment> places = IntStream.rangeClosed(1, 3).mapToObj(this::placeOf).toList();
         try (var cluster = LocalCluster.startedAt("released", places, "--engine", "raft")) {
             assertResponses(release, cluster, Long.MAX_VALUE);
-            if (release.equals(ReleasedDistribution.THIRD)) assertUsersSignIn(cluster);
+            if (Files.exists(released.resolve("root.password"))) assertUsersSignIn(cluster);
             String session = released.resolve("session").toString();
             assertEquals(value + "\n", cluster.kvctl(0, "--session", session, "get", key).text());
 
@@ -110,8 +115,17 @@ class ReleasedDataIT {
                     oldKvctl(first, cluster, "--keyspace=apart", "get", "--session", fresh, "k")
                             .expect(1);
             assertTrue(refused.err().contains("use a client that knows groups"), refused::toString);
-            placeAndServe(release, cluster);
+            if (Files.exists(released.resolve("tenant.qs"))) assertTenantIsRestored(cluster);
+            else placeAndServe(release, cluster);
         }
+    }
+
+    private void assertTenantIsRestored(LocalCluster cluster) throws IOException {
+        cluster.kvctl(
+                0, "keyspace", "restore", released.resolve("tenant.qs").toString(), "--as", "copy");
+        assertEquals(
+                Files.readString(released.resolve("tenant.json")),
+                range(cluster.node("n1"), "copy"));
     }
 
     /** The release's groups shrink to one copy. Its client is served by the members without it. */
@@ -150,7 +164,8 @@ class ReleasedDataIT {
     @CsvSource({
         ReleasedDistribution.FIRST + ", 1, 36",
         ReleasedDistribution.SECOND + ", 3, " + Long.MAX_VALUE,
-        ReleasedDistribution.THIRD + ", 3, " + Long.MAX_VALUE
+        ReleasedDistribution.THIRD + ", 3, " + Long.MAX_VALUE,
+        ReleasedDistribution.FOURTH + ", 3, " + Long.MAX_VALUE
     })
     void itsBackupIsRestored(String release, int members, long lastRevision) throws IOException {
         unpack(release);
@@ -160,7 +175,7 @@ class ReleasedDataIT {
             }
             cluster.nodes().forEach(KvdNode::awaitReady);
             assertResponses(release, cluster, lastRevision);
-            if (release.equals(ReleasedDistribution.THIRD)) assertUsersSignIn(cluster);
+            if (Files.exists(released.resolve("root.password"))) assertUsersSignIn(cluster);
         }
     }
 
