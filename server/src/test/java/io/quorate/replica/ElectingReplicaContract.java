@@ -8,11 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** What holds too for a replica whose engine elects its leaders. */
 abstract class ElectingReplicaContract extends ReplicaContract {
@@ -59,5 +65,25 @@ abstract class ElectingReplicaContract extends ReplicaContract {
                                 other ->
                                         other.status().engine().role()
                                                 == EngineStatus.Role.LEADER));
+    }
+
+    @Test
+    void aFullDiskTakesChangesOfMembersAndOfPlacementWhileItHasAReserve() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
+        cluster.upgradeVersion();
+        cluster.putUntilDone("k", "v");
+        ReplicaMember leader = cluster.leader();
+        cluster.members().forEach(member -> member.post(new ReplicaInput.JournalSpace(false)));
+        var learner = new TreeMap<>(Map.of(cluster.absentNode("n4"), "n4:7201"));
+        var add = new MembershipChange.AddLearners(learner);
+        var drain = new Command.ChangePlacement(new PlacementChange.SetDraining(leader.id(), true));
+
+        leader.liveStore().leaveFree(0);
+        assertEquals(Optional.of(new Failure.NoSpace()), cluster.change(leader, add).failure());
+        assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(drain).failure());
+
+        leader.liveStore().leaveFree(2 << 20);
+        assertTrue(cluster.change(leader, add).isDone());
+        assertTrue(cluster.write(drain).isDone());
     }
 }

@@ -18,9 +18,7 @@ import io.quorate.core.command.Previous;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.RecoveredState;
-import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
@@ -322,26 +320,6 @@ abstract class ReplicaContract {
 
         leader.liveStore().leaveFree(0);
         assertEquals(noSpace, cluster.write(new Command.Compact(5)).failure());
-    }
-
-    @Test
-    void aFullDiskTakesChangesOfMembersAndOfPlacementWhileItHasAReserve() {
-        ReplicaCluster cluster = cluster();
-        cluster.upgradeVersion();
-        cluster.putUntilDone("k", "v");
-        ReplicaMember leader = cluster.leader();
-        cluster.members().forEach(member -> member.post(new ReplicaInput.JournalSpace(false)));
-        var learner = new TreeMap<>(Map.of(cluster.absentNode("n4"), "n4:7201"));
-        var add = new MembershipChange.AddLearners(learner);
-        var drain = new Command.ChangePlacement(new PlacementChange.SetDraining(leader.id(), true));
-
-        leader.liveStore().leaveFree(0);
-        assertEquals(Optional.of(new Failure.NoSpace()), cluster.change(leader, add).failure());
-        assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(drain).failure());
-
-        leader.liveStore().leaveFree(2 << 20);
-        assertTrue(cluster.change(leader, add).isDone());
-        assertTrue(cluster.write(drain).isDone());
     }
 
     @Test

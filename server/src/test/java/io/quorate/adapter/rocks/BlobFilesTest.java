@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -20,6 +19,7 @@ import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreDamagedException;
 import io.quorate.core.store.StoreStats;
 import io.quorate.core.store.StoreView;
 
@@ -239,7 +239,7 @@ final class BlobFilesTest {
         assertEquals(value(1), firstValueOfRange());
 
         flipBitInBlobFile();
-        assertThrows(InvariantViolation.class, this::firstValueOfRange);
+        assertThrows(StoreDamagedException.class, this::firstValueOfRange);
     }
 
     @Test
@@ -258,7 +258,7 @@ final class BlobFilesTest {
 
         flipBitInBlobFile();
         assertEquals(key(1), firstValueOfRange());
-        assertThrows(InvariantViolation.class, this::scrubbedBytes);
+        assertThrows(StoreDamagedException.class, this::scrubbedBytes);
     }
 
     private long scrubbedBytes() {
@@ -280,7 +280,7 @@ final class BlobFilesTest {
 
         try (StoreView view = store.view()) {
             assertEquals(Optional.of(value(1)), view.getUnverified(VALUES, key(1)));
-            assertThrows(InvariantViolation.class, () -> view.get(VALUES, key(1)));
+            assertThrows(StoreDamagedException.class, () -> view.get(VALUES, key(1)));
         }
     }
 

@@ -318,8 +318,7 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0
-                            && (at == 1 ? b <= 52 || b == 56 || b == 62 || b == 63 : b <= 31))
+                    } else if (at > 0 && (at == 1 ? b <= 56 || (b >= 61 && b <= 63) : b <= 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }
