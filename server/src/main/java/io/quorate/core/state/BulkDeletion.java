@@ -15,6 +15,7 @@ import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.state.table.HistoryHoldTable;
 import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.store.Store;
@@ -54,6 +55,7 @@ final class BulkDeletion {
             BatchChanges pending,
             IncrementalDigest digest,
             KeyspaceTable keyspaces,
+            HistoryHoldTable holds,
             LeaseTable leases,
             WatchEventBuffer events) {}
 
@@ -147,6 +149,7 @@ final class BulkDeletion {
         state.digest().removed(digest);
         state.keyspaces().removed(span.keyspace(), usage);
         state.keyspaces().addedToHistory(span.keyspace(), state.pending().revision() + 1, usage);
+        state.holds().count(usage.keys(), usage.bytes());
         for (LeasedKey key : leased) state.leases().moved(key.row(), key.lease(), 0);
         state.events().addUnbuffered(span);
         return new Outcome.Deleted(state.pending().advance(), copied);

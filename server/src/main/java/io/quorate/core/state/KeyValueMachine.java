@@ -226,7 +226,7 @@ public final class KeyValueMachine {
         this.counts = new RangeCounts();
         this.ofDeletions =
                 new BulkDeletion.Tables(
-                        store, entryChanges, pending, digest, keyspaces, leases, events);
+                        store, entryChanges, pending, digest, keyspaces, holds, leases, events);
         this.deletion = Optional.empty();
         keyspaces.nextDeleted().ifPresent(executor::skipTombstones);
     }
@@ -871,7 +871,7 @@ public final class KeyValueMachine {
         @Override
         public void addedToHistory(EntryChanges.Change change) {
             keyspaces.addedToHistory(change);
-            holds.count(KeyspaceTable.historyBytes(change));
+            holds.count(1, KeyspaceTable.historyBytes(change));
         }
 
         @Override

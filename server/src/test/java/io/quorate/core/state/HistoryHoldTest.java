@@ -3,15 +3,19 @@ package io.quorate.core.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Keys;
 import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.table.HistoryHoldTable;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.OptionalLong;
 
 /** What a save can hold, and for how long. */
@@ -64,10 +68,25 @@ class HistoryHoldTest {
         var hold = new Command.HoldHistory(1, 7, false);
         for (long expected : new long[] {1, 9}) {
             holds.apply(hold, 1, 0);
-            holds.count(HistoryHoldTable.BYTES_MAX / 2);
+            holds.count(1, HistoryHoldTable.BYTES_MAX / 2);
             holds.commit();
             assertEquals(expected, holds.lowest(9));
         }
+    }
+
+    /** The digest covers what each hold has counted. */
+    @Test
+    void aBulkDeleteCountsTowardAHoldAsAnOrdinaryDeleteDoes() {
+        TxnGroups.Group twin = new TxnGroups(TxnGroups.Hardship.RESTART).b;
+        for (TxnGroups.Group each : List.of(group, twin)) {
+            each.apply(each.put("a", "1"));
+            each.apply(each.put("b", "22"));
+            each.apply(new Command.HoldHistory(each.keyspace, 7, false));
+        }
+        var all = new Keys.Range(group.keyspace, Bytes.EMPTY, Bytes.EMPTY);
+        assertEquals(new Outcome.Deleted(3, 2), group.apply(new Command.BulkDelete(all)));
+        twin.apply(new Command.Delete(all, Previous.LEFT_OUT));
+        assertEquals(twin.state.digest(), group.state.digest());
     }
 
     @Test

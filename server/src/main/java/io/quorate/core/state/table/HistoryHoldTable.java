@@ -61,12 +61,12 @@ public final class HistoryHoldTable extends SingleRowTable<List<HistoryHoldTable
         return new Outcome.Nothing();
     }
 
-    /** Counts a change toward each hold, given the size of its key and superseded value. */
-    public void count(long bytes) {
+    /** Counts changes toward each hold, given the size of their keys and superseded values. */
+    public void count(long changes, long bytes) {
         if (now().isEmpty()) return;
         List<Hold> next = new ArrayList<>();
         for (Hold hold : now()) {
-            long kept = hold.bytes + bytes + CHANGE_BYTES;
+            long kept = hold.bytes + bytes + changes * CHANGE_BYTES;
             if (kept <= BYTES_MAX) next.add(new Hold(hold.id, hold.revision, hold.deadline, kept));
         }
         set(next);
