@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toSet;
 
 import io.quorate.cli.backup.PrivateFiles.Content;
+import io.quorate.cli.output.FileErrors;
 import io.quorate.wire.BackupFrame;
 
 import java.io.ByteArrayOutputStream;
@@ -100,6 +101,9 @@ final class BackupStore implements AutoCloseable {
     /** The manifests that were read, by the backup's name. A manifest never changes. */
     private final Map<String, BackupManifest> manifests = new HashMap<>();
 
+    /** Why manifests could not be downloaded at the last listing, by the backup's name. */
+    private final Map<String, IOException> unreadable = new HashMap<>();
+
     /** The size of each file, as of the last listing. */
     private Map<String, Long> files = Map.of();
 
@@ -119,6 +123,7 @@ final class BackupStore implements AutoCloseable {
     /** Like {@link #list}, with the remains of failed uploads, and uploads that are under way. */
     List<Entry> listWithRemains() throws IOException {
         files = destination.list();
+        unreadable.clear();
         Map<String, Instant> times = new HashMap<>();
         for (String file : files.keySet()) {
             Matcher own = OWN.matcher(file);
@@ -153,8 +158,9 @@ final class BackupStore implements AutoCloseable {
                 BackupManifest.decode(lines(name + MANIFEST, BackupManifest.BYTES_MAX))
                         .ifPresent(manifest -> manifests.put(name, manifest));
             return Optional.ofNullable(manifests.get(name));
-        } catch (IOException _) {
+        } catch (IOException failed) {
             // Another user's file must not stop a save. Its backup is listed as unknown, and kept.
+            unreadable.put(name, failed);
             return Optional.empty();
         }
     }
@@ -252,6 +258,7 @@ final class BackupStore implements AutoCloseable {
      * checksum goes first, so that the backup no longer counts, and the manifest last.
      */
     List<String> delete(List<Entry> entries) throws IOException {
+        for (Entry entry : entries) requireReadableManifest(entry);
         for (Entry entry : entries) {
             for (String suffix : List.of(CHECKSUM, "", MANIFEST)) {
                 String name = entry.name() + suffix;
@@ -260,6 +267,17 @@ final class BackupStore implements AutoCloseable {
             }
         }
         return entries.stream().filter(Entry::isComplete).map(Entry::name).toList();
+    }
+
+    /** A backup whose manifest could not be downloaded may be the newest of a running cluster. */
+    private void requireReadableManifest(Entry entry) throws IOException {
+        IOException failed = unreadable.get(entry.name());
+        if (failed == null) return;
+        throw new IOException(
+                ("%s cannot be read, so its backup may be of any history (%s); nothing was deleted."
+                                + " Try again, or delete that manifest first")
+                        .formatted(entry.name() + MANIFEST, FileErrors.message(failed)),
+                failed);
     }
 
     @Override

@@ -234,6 +234,40 @@ final class BackupCommandTest {
         assertEquals(List.of(good), listed.toList());
     }
 
+    /** A bucket whose policy lets this user list and delete, but not download. */
+    private record Unreadable(Destination real) implements Destination {
+        @Override
+        public Map<String, Long> list() throws IOException {
+            return real.list();
+        }
+
+        @Override
+        public void upload(String name, ScratchFile content) throws IOException {
+            real.upload(name, content);
+        }
+
+        @Override
+        public void download(String name, OutputStream out) throws IOException {
+            throw new IOException("access denied");
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            real.delete(name);
+        }
+    }
+
+    @Test
+    void aBackupIsNotDeletedAsUnknownWhileItsManifestCannotBeRead() throws IOException {
+        String good = plant(Instant.now());
+        var store = new BackupStore(new Unreadable(new DirectoryDestination(place)));
+        List<BackupStore.Entry> listed = store.list();
+        assertEquals(BackupManifest.UNKNOWN, listed.getFirst().history());
+        var refused = assertThrows(IOException.class, () -> store.delete(listed));
+        assertTrue(refused.getMessage().contains("access denied"), refused::toString);
+        assertEquals(filesOf(good), files(place));
+    }
+
     @Test
     void fetchTakesTheNewestOrTheNamedBackup() throws IOException {
         String first = save("--keep 2");
