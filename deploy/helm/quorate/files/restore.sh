@@ -11,3 +11,5 @@ elif [ ! -e "/etc/quorate/members/$KVD_ID" ]; then
     (cd "$KVD_DATA_DIR" && { [ -e ties ] || rm -rf journal store groups roster*; })
     export KVD_RESTORE_FROM="$BACKUP"
 fi
+# kvd refuses the options of a restore at any other start.
+[ -n "${KVD_RESTORE_FROM:-}" ] || unset KVD_REVISION_FLOOR KVD_RESTORE_WITHOUT_HISTORY
