@@ -111,6 +111,8 @@ final class FullDiskPolicy {
                     Need.NOTHING;
             // The deletion of a keyspace waits for its last revision to be recorded.
             case Command.RecordRevision _ -> Need.NOTHING;
+            // The recovery of a ring begins a history, and a backup needs that history's id.
+            case Command.BeginHistory _, Command.SetHistoryId _ -> Need.NOTHING;
             // A hold on history keeps a compaction from freeing space, so it must be able to end.
             case Command.HoldHistory hold -> hold.isRelease() ? Need.NOTHING : Need.FREE_SPACE;
             // A replica that moves away frees its space. Its target first needs a zone and a site.

@@ -8,6 +8,7 @@ import io.quorate.call.Requests;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
@@ -65,7 +66,27 @@ record RingRecovery(
                         .addAllGivenUp(GroupsService.names(silent))
                         .addAllRemaining(GroupsService.names(remaining))
                         .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
-        abandon(home, request.getAcceptDataLoss() ? silent : List.of(), response, call);
+        List<NodeId> leavers = request.getAcceptDataLoss() ? silent : List.of();
+        if (leavers.isEmpty() || first.state().clusterVersion() < ClusterVersion.WITH_HISTORY_IDS) {
+            abandon(home, leavers, response, call);
+            return;
+        }
+        var next =
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome outcome, ReplicaPosition position) {
+                        abandon(home, leavers, response, call);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        Responses.fail(call, context.failures().of(failure));
+                    }
+                };
+        first.mailbox()
+                .post(
+                        new ReplicaInput.Write(
+                                CommandCodec.encode(new Command.BeginHistory()), next));
     }
 
     private static List<NodeId> absent(List<NodeId> nodes, Set<NodeId> up) {

@@ -290,6 +290,11 @@ public sealed interface Command {
     record SetHistoryId(long id) implements Internal {}
 
     /**
+     * Begins a new history, because a quorum keyspace is about to give up replicas and their keys.
+     */
+    record BeginHistory() implements Internal {}
+
+    /**
      * Compares the state hashes that the members reported for an earlier log entry. When a member
      * applies this command, it also records its current state hash for the next comparison.
      */

@@ -69,6 +69,7 @@ public final class CommandCodec {
     private static final int CHANGE_PLACEMENT = 52;
     private static final int LOAD = 53;
     private static final int CREATE_PARTITIONED_KEYSPACE = 54;
+    private static final int BEGIN_HISTORY = 60;
     private static final int SET_HISTORY_ID = 61;
     private static final int RECORD_REVISION = 62;
     private static final int HOLD_HISTORY = 63;
@@ -171,6 +172,7 @@ public final class CommandCodec {
                     head(to, DELETE_KEYSPACE).varint(delete.keyspace());
             case Command.ExpireLeases due -> head(to, EXPIRE_LEASES).varint(due.nanos());
             case Command.RaiseVersion raise -> head(to, RAISE_VERSION).varint(raise.version());
+            case Command.BeginHistory() -> head(to, BEGIN_HISTORY);
             case Command.SetHistoryId(long id) -> head(to, SET_HISTORY_ID).fixedLong(id);
             case Command.By by -> write(to, by);
             case Command.ChangeAccounts(AccountChange change) ->
@@ -337,6 +339,7 @@ public final class CommandCodec {
                             decode(reader.rest()));
             case CHANGE_ACCOUNTS -> new Command.ChangeAccounts(AccountCodec.change(reader));
             case SET_RIGHTS -> new Command.SetRights(AccountCodec.decode(reader.rest()));
+            case BEGIN_HISTORY -> new Command.BeginHistory();
             case SET_HISTORY_ID -> new Command.SetHistoryId(reader.fixedLong());
             case RAISE_VERSION -> new Command.RaiseVersion(reader.intVarint());
             default -> TxnCodec.read(reader, kind);

@@ -292,6 +292,7 @@ public final class Limits {
             case Command.RecordLosses _ -> Optional.of("clients cannot record losses");
             case Command.SetSites _ -> Optional.of("clients cannot set sites");
             case Command.ChangePlacement _ -> Optional.of("clients cannot change the placement");
+            case Command.BeginHistory _ -> Optional.of("clients cannot begin a history");
             case Command.SetHistoryId _ -> Optional.of("clients cannot set the history's id");
             case Command.KeepState _ -> Optional.of("clients cannot choose a state");
             case Command.CompareDigests _ -> Optional.of("clients cannot report digests");

@@ -76,6 +76,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The replicated key-value state machine. It applies committed entries in log order, and serves
@@ -645,6 +646,7 @@ public final class KeyValueMachine {
             }
             case Command.HoldHistory hold -> holds.apply(hold, pending.revision(), now);
             case Command.RaiseVersion raise -> raiseVersion(raise);
+            case Command.BeginHistory() -> beginHistory();
             case Command.SetHistoryId set -> lineage.setId(set, pending.revision());
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
@@ -662,7 +664,7 @@ public final class KeyValueMachine {
                     LossLog.record(epoch, losses, digest, batch);
             case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
             case Command.ChangePlacement(PlacementChange change) ->
-                    directory.update(it -> PlacementRules.apply(change, it, members.now()));
+                    changePlacement(it -> PlacementRules.apply(change, it, members.now()));
             case Command.DeleteKeyspace delete ->
                     txns.blocks(delete) ? CommandExecutor.KEY_LOCKED : delete(delete);
             case Command.RecordRevision(String keyspace, long revision) -> {
@@ -678,10 +680,27 @@ public final class KeyValueMachine {
         };
     }
 
+    /** Changes the directory, and begins a new history if the change records a lost group. */
+    private Outcome changePlacement(UnaryOperator<Directory> change) {
+        return directory.update(
+                before -> {
+                    Directory after = change.apply(before);
+                    if (!after.placement().losses().equals(before.placement().losses()))
+                        beginHistory();
+                    return after;
+                });
+    }
+
+    /** Retention keeps the last backup of the history that ends, which has the lost keys. */
+    private Outcome beginHistory() {
+        lineage.beginEpoch(LineageTable.Origin.FAILOVER, pending.revision());
+        return NOTHING;
+    }
+
     private Outcome delete(Command.DeleteKeyspace delete) {
         if (keepsMarks()) directory.leaveMark(delete.keyspace(), pending.revision() + 1);
         if (version.now() >= ClusterVersion.WITH_SAFE_RECOVERY)
-            directory.update(it -> LostGroups.beforeDeletion(it, delete.keyspace(), members.now()));
+            changePlacement(it -> LostGroups.beforeDeletion(it, delete.keyspace(), members.now()));
         return directory.delete(delete, this::nextRevision);
     }
 

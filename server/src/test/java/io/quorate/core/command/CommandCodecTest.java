@@ -169,6 +169,7 @@ class CommandCodecTest {
                     new Command.DeleteKeyspace(Integer.MAX_VALUE),
                     new Command.RaiseVersion(2),
                     new Command.SetHistoryId(-3),
+                    new Command.BeginHistory(),
                     new Command.ExpireLeases(Long.MAX_VALUE),
                     new Command.Once(
                             9,
@@ -318,7 +319,7 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && (at == 1 ? b <= 56 || (b >= 61 && b <= 63) : b <= 31))
+                    } else if (at > 0 && (at == 1 ? b <= 56 || (b >= 60 && b <= 63) : b <= 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }

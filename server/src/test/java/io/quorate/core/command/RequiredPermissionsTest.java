@@ -161,6 +161,7 @@ final class RequiredPermissionsTest {
                 new Command.SetZones(Zones.NONE),
                 new Command.RaiseVersion(1),
                 new Command.SetHistoryId(1),
+                new Command.BeginHistory(),
                 new Command.CompareDigests(DigestReports.NONE),
                 new Command.KeepState(new NodeId("n1")));
     }

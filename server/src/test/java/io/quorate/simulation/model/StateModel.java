@@ -219,6 +219,7 @@ public final class StateModel {
             case Command.CompareDigests _,
                     Command.RecordRevision _,
                     Command.KeepState _,
+                    Command.BeginHistory _,
                     Command.SetHistoryId _ -> {}
             case Command.RaiseVersion(int raised) -> versionIs(raised);
             case Command.ChangeRing change -> keyspaces.directory().changed(change);

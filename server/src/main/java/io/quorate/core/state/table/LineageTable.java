@@ -25,7 +25,7 @@ public final class LineageTable extends SingleRowTable<List<LineageTable.History
         /** The cluster ran before with a release that gave histories no ids. */
         UPGRADE,
         RESTORE,
-        /** A promotion, or a recovery from a lost majority. */
+        /** A promotion, a recovery from a lost majority, or the loss of a group or of replicas. */
         FAILOVER
     }
 
@@ -68,7 +68,9 @@ public final class LineageTable extends SingleRowTable<List<LineageTable.History
         begin(Origin.UPGRADE, revision);
     }
 
-    /** Begins the history of a new epoch. A state without a lineage stays as it is. */
+    /**
+     * Begins the history of a new epoch, or of a loss. A state without a lineage stays as it is.
+     */
     public void beginEpoch(Origin origin, long baseRevision) {
         if (!now().isEmpty()) begin(origin, baseRevision);
     }

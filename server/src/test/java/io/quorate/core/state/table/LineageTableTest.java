@@ -8,9 +8,15 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Route;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.table.LineageTable.History;
 import io.quorate.core.state.table.LineageTable.Origin;
@@ -71,6 +77,25 @@ final class LineageTableTest {
                         new History(7, Origin.NEW_CLUSTER, 0),
                         new History(8, Origin.RESTORE, 0),
                         new History(0, Origin.FAILOVER, revision)),
+                stored());
+    }
+
+    @Test
+    void eachLossOfDataBeginsAHistory() {
+        apply(new Command.RaiseVersion(ClusterVersion.NEWEST), new Command.SetHistoryId(7));
+        var create =
+                new Command.CreateKeyspace(
+                        "orders", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        var route =
+                Route.InGroup.placedOn(EngineKind.RAFT, 1, List.of(new NodeId("n2")), List.of());
+        apply(new Command.CreateRoutedKeyspace(create, route));
+        var lost = new Command.ChangePlacement(new PlacementChange.MarkLost(new GroupId(2), 0));
+        apply(lost, new Command.SetHistoryId(8), lost, new Command.BeginHistory());
+        assertEquals(
+                List.of(
+                        new History(7, Origin.NEW_CLUSTER, 0),
+                        new History(8, Origin.FAILOVER, state.revision()),
+                        new History(0, Origin.FAILOVER, state.revision())),
                 stored());
     }
 }
