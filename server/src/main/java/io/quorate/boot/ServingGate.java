@@ -48,6 +48,7 @@ final class ServingGate {
     private final RecentEvents events;
     private final Set<WatchHub> watches = new LinkedHashSet<>();
     private volatile DataDirStatus current;
+    private Optional<RemovalGuard> removal = Optional.empty();
 
     ServingGate(
             KvdConfig config,
@@ -87,6 +88,7 @@ final class ServingGate {
                         reconciler,
                         this::removed);
         scheduler.admitBy(guard::whyNot);
+        removal = Optional.of(guard);
         return guard;
     }
 
@@ -110,9 +112,10 @@ final class ServingGate {
         return current instanceof DataDirStatus.Refused;
     }
 
-    /** Registers a group's watches, to be stopped if peers refuse this node's data directory. */
+    /** Registers a group's watches, to be stopped if peers refuse this node or have removed it. */
     void register(WatchHub hub) {
         watches.add(hub);
+        removal.ifPresent(guard -> hub.followRemoval(guard::isRemoved));
         whyNotServe().ifPresent(this::refuseClients);
     }
 

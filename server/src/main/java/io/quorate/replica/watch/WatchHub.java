@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -57,6 +58,7 @@ public final class WatchHub {
     private long leaderlessCheckNanos;
     private boolean isStopping;
     private boolean isQuarantined;
+    private BooleanSupplier isRemoved = () -> false;
 
     /** Creates the hub of one group, on the loop that owns its state machine. */
     public WatchHub(
@@ -259,10 +261,19 @@ public final class WatchHub {
     }
 
     /**
+     * Sets the check whether this node was removed from the cluster. A leader then counts as none,
+     * because the removed replicas of a placed group can elect one that gets no writes.
+     */
+    public void followRemoval(BooleanSupplier isNodeRemoved) {
+        isRemoved = isNodeRemoved;
+    }
+
+    /**
      * Begins an event loop iteration: schedules the progress notifications that are due. If the
      * group has been without a leader for too long, ends the watches that require one.
      */
-    public void tick(long now, boolean hasLeader) {
+    public void tick(long now, boolean knowsLeader) {
+        boolean hasLeader = knowsLeader && !isRemoved.getAsBoolean();
         nowNanos = now;
         if (hasLeader) {
             leaderlessSinceNanos = Optional.empty();
@@ -284,7 +295,8 @@ public final class WatchHub {
      * Sets the timer for the next progress notification, and for the check that ends watches when
      * the group has long had no leader.
      */
-    public void arm(Alarm alarm, boolean hasLeader) {
+    public void arm(Alarm alarm, boolean knowsLeader) {
+        boolean hasLeader = knowsLeader && !isRemoved.getAsBoolean();
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
         if (weight == 0) return;
         marks.arm(alarm);

@@ -227,6 +227,19 @@ class WatchHubTest {
     }
 
     @Test
+    void aRemovedNodeSendsItsWatchersElsewhereAlthoughItHasALeader() {
+        RecordingSink a = watch("a", 0);
+        machine.hub.followRemoval(() -> true);
+        machine.hub.tick(0, true);
+        machine.hub.tick(5 * SECOND, true);
+        assertEquals(Optional.of(new WatchEnd.NoLeader()), a.end());
+
+        machine.hub.followRemoval(() -> false);
+        machine.hub.tick(6 * SECOND, true);
+        assertEquals(Optional.empty(), watch("a", 0).end());
+    }
+
+    @Test
     void aWatchStaysWithoutALeaderForAsLongAsItWaitsForOne() {
         var patient = RecordingSink.endless();
         patient.waitsForLeader = true;
