@@ -107,7 +107,8 @@ public final class Standby {
      *     empty below cluster version 9
      * @param minorityKeyspaces those that go on from a minority of their replicas, and so may lose
      *     acknowledged writes
-     * @param lostKeyspaces those of placed groups that have no data left, and should be deleted
+     * @param lostKeyspaces those that have no data left. A placed group then serves nothing, and a
+     *     group on all members goes on empty
      * @param surpluses what members that are left out have beyond the revisions that stay
      * @param silentMembers the members of standby sites that a recovery removes, and that did not
      *     say what they have

@@ -96,6 +96,15 @@ final class LossEstimate {
         if (!plan.sources().containsKey(group)) return Extent.LOST;
         if (withoutMajority.contains(group))
             return plan.hasDataOf(group) ? Extent.MINORITY : Extent.LOST;
+        Extent extent = extentOfLog(group);
+        // A placed group goes on from empty replicas only if it has never had a write.
+        boolean hasReceivedNothing =
+                !plan.hasDataOf(group) && directory.replicasOf(group).isEmpty();
+        return extent != Extent.NONE && hasReceivedNothing ? Extent.LOST : extent;
+    }
+
+    /** How much of its end the log that goes on may lack. */
+    private Extent extentOfLog(GroupId group) {
         if (reports.lost().isEmpty()) return Extent.LAG;
         SortedSet<NodeId> voters = reports.newest().members().voters();
         boolean isMinority =

@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.KeyspaceLoss;
+import io.quorate.core.command.Route;
+import io.quorate.core.command.Usage;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
@@ -101,6 +108,35 @@ final class PromotionReportsTest {
         report(W2, 9, 0, W1, W2.replica(7));
 
         assertEquals(Set.of(GroupId.FIRST), promotion().plan(1).sources().keySet());
+    }
+
+    @Test
+    void aGroupOnAllMembersIsNamedAsLostIfTheSiteHasReceivedNothingOfIt() {
+        assertEquals(KeyspaceLoss.Extent.LOST, lossOfGroupOnAllMembers(0));
+        assertEquals(KeyspaceLoss.Extent.LAG, lossOfGroupOnAllMembers(5));
+    }
+
+    private KeyspaceLoss.Extent lossOfGroupOnAllMembers(long index) {
+        Members members = Members.withoutAddresses(List.of(E1), List.of(W1, W2, W3));
+        var cuts = new TreeMap<>(Map.of(GroupId.FIRST, cut(9), GROUP, cut(index)));
+        var report =
+                new NodeReport(
+                        SITES, members, cuts, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        byNode.putAll(Map.of(W1, report, W2, report));
+        var keyspace =
+                new Keyspace(
+                        2,
+                        "orders",
+                        1,
+                        Keyspace.Replication.CONSENSUS,
+                        KeyspaceLimits.NONE,
+                        Usage.NONE,
+                        Keyspace.Stage.LIVE);
+        Directory directory =
+                Directory.EMPTY.with(keyspace, new Route.InGroup(EngineKind.RAFT, members));
+        var estimate =
+                new LossEstimate(promotion(), promotion().plan(1), directory, new TreeMap<>());
+        return estimate.losses().getLast().extent();
     }
 
     @Test
