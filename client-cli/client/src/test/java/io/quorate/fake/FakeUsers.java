@@ -50,6 +50,9 @@ public final class FakeUsers implements ServerInterceptor {
     /** So many calls and streams are refused, as if a sign-out came just before each. */
     public final AtomicInteger refusesNext = new AtomicInteger();
 
+    /** The reason with which a call is refused for its credential. */
+    public volatile ErrorReason refusesWith = ErrorReason.UNAUTHENTICATED;
+
     public final AtomicInteger signIns = new AtomicInteger();
 
     /** How many calls and streams were refused for their credential. */
@@ -70,7 +73,7 @@ public final class FakeUsers implements ServerInterceptor {
     public void signOut() {
         synchronized (cluster) {
             tokens.clear();
-            List.copyOf(open).forEach(FakeUsers::refuse);
+            List.copyOf(open).forEach(this::refuse);
         }
     }
 
@@ -110,8 +113,8 @@ public final class FakeUsers implements ServerInterceptor {
         return FakeRefusal.of(none, reason, OperationOutcome.NOT_DONE, "", "", 0);
     }
 
-    private static void refuse(ServerCall<?, ?> call) {
-        StatusException refused = refusal(ErrorReason.UNAUTHENTICATED);
+    private void refuse(ServerCall<?, ?> call) {
+        StatusException refused = refusal(refusesWith);
         call.close(refused.getStatus(), refused.getTrailers());
     }
 

@@ -31,15 +31,12 @@ final class Promotions {
     private Promotions() {}
 
     /** Polls until a member's status meets a condition; empty after the timeout or Ctrl-C. */
-    static Optional<Standby.Status> await(
-            Subcommand command,
-            Duration timeout,
-            Supplier<Standby.Status> ask,
-            Predicate<Standby.Status> isDone) {
+    static <T> Optional<T> await(
+            Subcommand command, Duration timeout, Supplier<T> ask, Predicate<T> isDone) {
         long deadline = System.nanoTime() + TIMEOUT.plus(timeout).toNanos();
         while (!command.wasInterrupted() && System.nanoTime() - deadline < 0) {
             try {
-                Standby.Status status = ask.get();
+                T status = ask.get();
                 if (isDone.test(status)) return Optional.of(status);
             } catch (KvException why) {
                 // Keep polling after any other error: during the change, members restart and refuse
@@ -49,6 +46,20 @@ final class Promotions {
             LockSupport.parkNanos(POLL_NANOS);
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether a member that answers a call still accepts the client's token. A token that was
+     * issued without a leader ends with a restart of its member, and waiting does not help.
+     */
+    static boolean acceptsToken(Runnable call) {
+        try {
+            call.run();
+            return true;
+        } catch (KvException why) {
+            if (why.reason() != Reason.NOT_CONFIRMED) throw why;
+            return false;
+        }
     }
 
     static void printLosses(Standby.PromotionReport report, Streams streams) throws IOException {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 @Command(
         name = "recover",
@@ -24,7 +25,8 @@ import java.util.List;
             "The named members and any standby site are removed. All other members must be up,",
             "and restart. Each group keeps all writes that they hold. The command first says what",
             "may be lost, and 'kvctl standby losses' shows it later. Sessions end, and revisions",
-            "jump. If it is interrupted, repeat it.",
+            "jump. If it is interrupted, repeat it. Below cluster version 10, it keeps only the",
+            "writes that they know to be committed, and records nothing.",
             "",
             "Examples:",
             "  kvctl placement recover n1 n2 --dry-run",
@@ -94,12 +96,10 @@ public final class RecoverCommand extends Subcommand {
         } catch (KvException first) {
             if (Promotions.hasChangedNothing(first)) throw first;
             for (int attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
-                if (Promotions.await(
-                                this,
-                                globals().timeout(),
-                                () -> standby.status(coordinator),
-                                _ -> true)
-                        .isEmpty()) break;
+                Supplier<Boolean> accepts =
+                        () -> Promotions.acceptsToken(() -> standby.status(coordinator));
+                if (!Promotions.await(this, globals().timeout(), accepts, _ -> true).orElse(false))
+                    break;
                 try {
                     return standby.recover(lost, coordinator, mode, isForced);
                 } catch (KvException later) {
