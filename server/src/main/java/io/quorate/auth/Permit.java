@@ -10,6 +10,7 @@ import io.quorate.core.access.Grant;
 import io.quorate.core.access.Owner;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
+import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.RequiredPermissions;
@@ -92,6 +93,15 @@ public final class Permit {
     /** A copy of this permit for a part of the call that another group serves. */
     public Permit in(GroupId other) {
         return new Permit(known, other, address, caller, purpose);
+    }
+
+    /**
+     * A permit for a command that the node issues for this call. A leader and the state machine
+     * would take {@link #NODE} for anonymous, so it names root, or the caller if there is no root.
+     */
+    public Permit asRoot() {
+        Optional<Caller> root = known.first().named(User.ROOT).map(User::caller);
+        return new Permit(known, group, "", root.or(() -> caller), Command.Purpose.DIRECT);
     }
 
     /** The calling user; empty if the caller is a node. */

@@ -213,6 +213,18 @@ final class AccessControlTest {
     }
 
     @Test
+    void aNodesOwnRequestIsForwardedAsRoot() {
+        change(new AccountChange.Enable(HASH));
+        var forwarded = new Metadata();
+
+        new Permit(node.rights(), GroupId.FIRST, AFAR).asRoot().addTo(forwarded);
+
+        assertEquals(
+                Optional.of(new CallerHeader(ROOT, "")),
+                CallerHeader.parse(forwarded.get(CallerHeader.KEY)));
+    }
+
+    @Test
     void whileUsersAreOnNoLinkComesInPlainTextFromAfar() {
         change(new AccountChange.Enable(HASH));
         List<Status.Code> ends = new ArrayList<>();

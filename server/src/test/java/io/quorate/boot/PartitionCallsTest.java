@@ -224,6 +224,22 @@ final class PartitionCallsTest {
     }
 
     @Test
+    void anOldClientsGetGivesItsPartitionOneRevision() throws StatusException {
+        KvClient fresh = create("fresh", 2, 0);
+        var kv = KvGrpc.newBlockingV2Stub(nodes.plain(nodes.clientPort(1)));
+        var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"));
+        get.getContextBuilder().setKeyspace("fresh");
+        assertEquals(1, kv.get(get.build()).getHeader().getRevision());
+        assertEquals(1, kv.get(get.build()).getHeader().getRevision());
+        assertEquals(2, fresh.put(utf8("key"), utf8("value")).header().revision());
+        for (long from : List.of(1L, 2L)) {
+            try (Watch watch = fresh.watch(WatchQuery.key(utf8("key")).from(from))) {
+                assertEquals(List.of(utf8("key")), nextKeys(watch, 1));
+            }
+        }
+    }
+
+    @Test
     void aSessionRemembersWhatItsRangeHasShown() {
         fill(users, "shown/");
         Session reader = users.session();

@@ -3,22 +3,19 @@ package io.quorate.api.partition;
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.ApiError;
 import io.quorate.core.engine.GroupId;
-import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.CompareDigestsRequest;
 import io.quorate.v1.CompareDigestsResponse;
 import io.quorate.v1.ConsistencyLevel;
-import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.DigestsGrpc;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
-import io.quorate.v1.KeyspaceResponse;
-import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.ListLeasesRequest;
 import io.quorate.v1.ListLeasesResponse;
-import io.quorate.v1.RequestContext;
+import io.quorate.v1.SkipRevisionsRequest;
 
 import java.util.BitSet;
 import java.util.Collections;
@@ -45,7 +42,7 @@ final class OldClientCalls {
             PartitionedKeyspace keyspace, GroupId group, Object request) {
         boolean isFirst = group.equals(keyspace.first());
         return switch (request) {
-            case GetRequest get when mayShowRevisionZero(keyspace, get) ->
+            case GetRequest get when isFirst && mayShowRevisionZero(keyspace, get) ->
                     Optional.of(call -> get(call.typed(), groupOf(keyspace, get), get));
             case CompareDigestsRequest compare when isFirst && !compare.getKnowsPartitions() ->
                     Optional.of(call -> compareAll(call.typed(), keyspace));
@@ -71,35 +68,18 @@ final class OldClientCalls {
     /**
      * Reads a key at a revision above 0, which an old kvctl would take for a keyspace without keys.
      * A made-up revision would make a later watch miss a change. So a partition that was never
-     * written gets its first revision, by an alteration that changes nothing.
+     * written skips to revision 1. That does nothing if a write has come first.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
-        String name = request.getContext().getKeyspace();
-        Runnable again = () -> getWhenApplied(call, group, request);
-        getOrElse(call, group, request, () -> makeFirstRevision(call, group, name, again));
-    }
-
-    /** Sets a limit to its present value. An alteration must name one. */
-    private static void makeFirstRevision(
-            SplitCall<?> call, GroupId group, String name, Runnable then) {
-        var context = RequestContext.newBuilder().setInPartition(true).build();
-        Consumer<KeyspaceResponse> alter =
-                now -> {
-                    if (now.getHeader().getRevision() > 0) {
-                        then.run();
-                        return;
-                    }
-                    var same =
-                            AlterKeyspaceRequest.newBuilder()
-                                    .setName(name)
-                                    .setContext(context)
-                                    .setValueBytesMax(
-                                            now.getKeyspace().getLimits().getValueBytesMax());
-                    call.askAsNode(
-                            group, KeyspacesGrpc.getAlterMethod(), same.build(), _ -> then.run());
-                };
-        var describe = DescribeKeyspaceRequest.newBuilder().setName(name).setContext(context);
-        call.askAsNode(group, KeyspacesGrpc.getDescribeMethod(), describe.build(), alter);
+        var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();
+        Runnable skipAndRetry =
+                () ->
+                        call.askAsNode(
+                                group,
+                                HistoryGrpc.getSkipRevisionsMethod(),
+                                skip,
+                                _ -> getWhenApplied(call, group, request));
+        getOrElse(call, group, request, skipAndRetry);
     }
 
     private void getWhenApplied(SplitCall<GetResponse> call, GroupId group, GetRequest request) {

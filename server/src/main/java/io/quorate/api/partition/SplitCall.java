@@ -118,7 +118,7 @@ final class SplitCall<A> {
     <Q, R> void askAsNode(
             GroupId group, MethodDescriptor<Q, R> method, Q request, Consumer<R> then) {
         var part = new Part<>(then, () -> true, () -> {}, this::fail);
-        start(Permit.NODE.addTo(context), group, method, request, part);
+        start(Permit.of(context).asRoot().addTo(context), group, method, request, part);
     }
 
     /**
