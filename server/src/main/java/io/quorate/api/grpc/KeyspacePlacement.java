@@ -406,19 +406,24 @@ final class KeyspacePlacement {
         Optional<NodeReports.Leader> leader =
                 placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
         if (leader.isEmpty()) return Optional.of(withoutSize(location));
-        // The last report of a silent leader may lack any number of writes.
+        // The last report of a silent leader may lack any number of writes. Its numbers stay in the
+        // response, because a client before 0.5.0 would show their absence as an empty keyspace.
         boolean isSilent = !localGroups.placement().reports().isUp(leader.get().node());
-        if (isSilent) return leader.get().report().contents().map(_ -> withoutSize(location));
         return leader.get()
                 .report()
                 .contents()
-                .map(its -> toWire(listed.with(its.limits()).with(its.usage())));
+                .map(its -> listed.with(its.limits()).with(its.usage()))
+                .map(last -> isSilent ? withUnknownSize(location, last) : toWire(last));
     }
 
     /** Describes a keyspace or partition whose group is lost, or has not reported to this node. */
     private io.quorate.v1.Keyspace withoutSize(KeyspaceLocation location) {
+        return withUnknownSize(location, location.keyspace());
+    }
+
+    private io.quorate.v1.Keyspace withUnknownSize(KeyspaceLocation location, Keyspace lastKnown) {
         Members cluster = group.engineView().members();
-        return toWire(location.keyspace()).toBuilder()
+        return toWire(lastKnown).toBuilder()
                 .setSizeUnknown(true)
                 .setLost(location.placed().filter(set -> set.hasNoReplicaIn(cluster)).isPresent())
                 .build();
