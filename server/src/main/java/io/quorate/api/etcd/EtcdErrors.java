@@ -81,7 +81,7 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
                         && EtcdCall.authorization(headers).isPresent()
                         && !name.equals("Authenticate");
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
-        Optional<EtcdError> error = of(detail.getReason(), method, headers);
+        Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // After a "no leader" error, etcd's clients never reopen a stream. So send that error only
         // to a client that set the require-leader header, and not if this member is only leaving.
@@ -93,6 +93,17 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
                         && EtcdError.NO_LEADER.is(ofEtcd)
                 ? EtcdError.TIMED_OUT.status()
                 : ofEtcd;
+    }
+
+    /**
+     * An error's reason for etcd's clients. A revision of a deleted keyspace of the same name
+     * counts as compacted, so that they read their keys again.
+     */
+    static ErrorReason reasonOf(ErrorDetail detail) {
+        boolean isOfDeleted =
+                detail.getReason() == ErrorReason.KEYSPACE_NOT_FOUND
+                        && detail.getCompactedRevision() > 0;
+        return isOfDeleted ? ErrorReason.COMPACTED : detail.getReason();
     }
 
     /** The etcd error for a Quorate reason: from the error table, unless it depends on the call. */

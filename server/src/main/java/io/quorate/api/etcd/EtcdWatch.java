@@ -269,9 +269,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
             return;
         }
         stream.remove(this);
-        // A start before the keyspace's creation names the first revision too. As after a
-        // compaction, etcd's clients then read their keys again.
-        switch (detail.getCompactedRevision() > 0 ? ErrorReason.COMPACTED : detail.getReason()) {
+        switch (EtcdErrors.reasonOf(detail)) {
             case COMPACTED -> {
                 confirm();
                 stream.send(

@@ -77,6 +77,14 @@ public record KeyspaceResolver(
     }
 
     /**
+     * Whether a revision of group 1 may belong to a deleted keyspace that had this name before. The
+     * name's high-water mark tells. A deletion before cluster version 10 has left none.
+     */
+    public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
+        return revision < createdRevision(name) && revision <= state.revisionMark(name);
+    }
+
+    /**
      * The id of the keyspace that a fencing token names. For an unknown name, returns an id that no
      * keyspace has, so that the token is rejected as stale. Throws a gRPC error if the keyspace may
      * be in another group.

@@ -1,6 +1,7 @@
 package io.quorate.api.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.api.group.ViewReads;
 import io.quorate.auth.Permit;
@@ -13,9 +14,11 @@ import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Access;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Selection;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -114,17 +117,33 @@ final class RangePager {
         Bytes start = pager.next;
         ReadGuard guard = Permit.ofCall().reading(id -> new Keys.Range(id, start, pager.end));
         String name = request.getContext().getKeyspace();
-        ViewReads.ViewReader ifCreated =
-                (header, view, keyspace) -> {
-                    long created = reads.names().createdRevision(name);
-                    if (level instanceof ReadLevel.AtRevision(long asked) && asked < created) {
-                        reads.close(view);
-                        pager.caller.refused(KeyspaceErrors.createdLater(created, asked));
-                    } else {
-                        pager.use(header, view, keyspace);
-                    }
-                };
-        reads.begin(level, name, guard, pager.caller, ifCreated);
+        if (level instanceof ReadLevel.AtRevision(long asked))
+            guard = new SameKeyspaceGuard(guard, reads.names(), name, asked);
+        reads.begin(level, name, guard, pager.caller, pager::use);
+    }
+
+    /** Also refuses a revision at which the keyspace's name may have belonged to a deleted one. */
+    private record SameKeyspaceGuard(
+            ReadGuard rights, KeyspaceResolver names, String name, long revision)
+            implements ReadGuard {
+
+        @Override
+        public Access authorize(KeyValueMachine state, int keyspace) {
+            return rights.authorize(state, keyspace);
+        }
+
+        @Override
+        public Optional<KeySpan> keys(int keyspace) {
+            return rights.keys(keyspace);
+        }
+
+        @Override
+        public boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
+            if (!rights.admits(state, keyspace, caller)) return false;
+            if (!names.mayBeOfDeleted(state, name, revision)) return true;
+            caller.refused(KeyspaceErrors.createdLater(names.createdRevision(name), revision));
+            return false;
+        }
     }
 
     /** Sends the next pages from this snapshot of the store, starting where the last page ended. */

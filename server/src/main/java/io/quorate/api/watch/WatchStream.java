@@ -104,16 +104,19 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // Revision 1 asks for all changes. Any other one before the creation may come from a
-        // deleted keyspace of this name. The hub refuses a revision that is compacted.
+        // Revision 1 asks for all changes. The hub refuses a revision that is compacted.
         long from = request.getFromRevision();
-        boolean isBeforeCreation =
-                from > 0 && from >= state.compactedRevision() && from < keyspaceCreated;
-        if (isBeforeCreation && from > 1) {
+        boolean isOfDeleted =
+                from > 1
+                        && from >= state.compactedRevision()
+                        && group.names()
+                                .mayBeOfDeleted(state, request.getContext().getKeyspace(), from);
+        if (isOfDeleted) {
             Responses.fail(call, KeyspaceErrors.createdLater(keyspaceCreated, from));
             return;
         }
-        long first = isBeforeCreation ? keyspaceCreated : from;
+        boolean isWhole = from == 1 && state.compactedRevision() <= 1;
+        long first = isWhole ? Math.max(1, keyspaceCreated) : from;
         watch = service.hub.open(filter.apply(keyspace), first, progressNanos, this);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.Status;
 import io.quorate.api.group.FakeReplica;
 import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.ReadLevel;
@@ -19,8 +20,11 @@ import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
@@ -28,6 +32,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.TestNodeInfo;
 import io.quorate.peer.TestPeers;
 import io.quorate.transport.FakeCall;
+import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeOrder;
 import io.quorate.v1.RangeRequest;
@@ -100,6 +105,37 @@ class RangePagerTest {
         caller.resumeReading();
         turns.turn();
         assertEquals(List.of("a", "b"), keys(caller));
+    }
+
+    @Test
+    void aRevisionBeforeTheCreationIsRefusedOnlyIfTheNameWasInUse() {
+        var create =
+                new Command.CreateKeyspace(
+                        "shop", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        turns.apply(CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.NEWEST)));
+        turns.apply(CommandCodec.encode(create));
+        assertEquals(Optional.empty(), readAt("shop", 1).failure);
+
+        long old = state.revision();
+        int id = state.keyspaces().named("shop").orElseThrow().id();
+        turns.apply(CommandCodec.encode(new Command.DeleteKeyspace(id)));
+        turns.apply(CommandCodec.encode(create));
+        assertEquals(Status.Code.NOT_FOUND, readAt("shop", old).failure.orElseThrow().getCode());
+        assertEquals(Optional.empty(), readAt("shop", state.revision()).failure);
+        assertEquals(OTHER_VIEWS, views.open());
+    }
+
+    private FakeCall<RangeResponse> readAt(String keyspace, long revision) {
+        var request = RangeRequest.newBuilder();
+        request.getContextBuilder()
+                .setKeyspace(keyspace)
+                .setLevel(ConsistencyLevel.AT_REVISION)
+                .setAtRevision(revision);
+        var call = new FakeCall<RangeResponse>();
+        RangePager.begin(views, request.build(), call);
+        turns.turn();
+        assertEquals(call.failure.isEmpty() ? 1 : 0, call.responses.size());
+        return call;
     }
 
     /** More than may be open at once. */
