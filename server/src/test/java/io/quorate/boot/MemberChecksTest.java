@@ -146,14 +146,6 @@ final class MemberChecksTest {
         assertTrue(ready.startsWith("HTTP/1.1 503"), ready);
     }
 
-    @Test
-    void theWaitForAnAlterationEndsAtAnExplicitTimeout() throws IOException, StartupException {
-        start(3);
-        expect("keyspace create carts --replication quorum --replicas n1,n3", 0, "on n1 and n3");
-        nodes.stop(3);
-        until("keyspace alter carts --replicas n1,n2 --wait --timeout 1s", 3, "still working");
-    }
-
     private String expect(String line, int code, String words) {
         Ran ran = kvctl(line);
         assertTrue(ran.code() == code && ran.text().contains(words), () -> line + ": " + ran);

@@ -1,7 +1,6 @@
 package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.base.WaitLimit;
 import io.quorate.cli.output.QuorumFormatter;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits until a quorum keyspace's alteration ends, and prints the members that hold it up. */
-record AlterationWait(Subcommand command, KvClient client, WaitLimit limit) {
+record AlterationWait(Subcommand command, KvClient client) {
 
     private static final long PAUSE_NANOS = 200_000_000;
 
@@ -21,11 +20,11 @@ record AlterationWait(Subcommand command, KvClient client, WaitLimit limit) {
         return keyspace.ring().flatMap(Ring::target).isPresent();
     }
 
-    /** Polls until the alteration ends or the limit is reached. Returns the latest state. */
+    /** Polls until the alteration ends or the command is interrupted. Returns the latest state. */
     KeyspaceResult until(KeyspaceResult begun) {
         KeyspaceResult latest = begun;
         List<String> awaited = List.of();
-        while (isUnderWay(latest.keyspace()) && !limit.isReached()) {
+        while (isUnderWay(latest.keyspace()) && !command.wasInterrupted()) {
             LockSupport.parkNanos(PAUSE_NANOS);
             latest = newer(latest);
             List<String> now = latest.keyspace().ring().map(Ring::awaited).orElse(List.of());
@@ -37,11 +36,6 @@ record AlterationWait(Subcommand command, KvClient client, WaitLimit limit) {
         if (!isUnderWay(latest.keyspace()) && !command.wantsJson())
             warnIfElsewhere(begun.keyspace(), latest.keyspace());
         return latest;
-    }
-
-    /** The exit code after {@link #until} has returned a keyspace that is still changing. */
-    int giveUp(Keyspace keyspace) {
-        return limit.giveUp("kvctl keyspace describe " + keyspace.name());
     }
 
     private void warnIfElsewhere(Keyspace begun, Keyspace ended) {

@@ -1,6 +1,6 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.WaitLimit;
+import io.quorate.cli.base.Interruption;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -20,7 +20,8 @@ import java.util.Optional;
         footer = {
             "",
             "A quorum keyspace changes in steps while it serves, and needs all its replicas for",
-            "that. An R or W that is a majority stays a majority.",
+            "that. An R or W that is a majority stays a majority. --timeout limits each request,",
+            "not the wait.",
             "",
             "Examples:",
             "  kvctl keyspace alter orders --max-bytes 0     no limit on bytes",
@@ -58,9 +59,7 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
 
     @Option(
             names = "--wait",
-            description =
-                    "Return only when a quorum keyspace has finished its change."
-                            + " If --timeout is given and ends before that, the exit code is 3.")
+            description = "Return only when a quorum keyspace has finished its change.")
     private boolean waits;
 
     @Override
@@ -74,12 +73,11 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
         if (history.isPresent())
             return KeyspaceFormatter.print(
                     this, client.keyspaces().alterTenant(name, options.limits(), history.get()));
-        var wait = new AlterationWait(this, client, new WaitLimit(this));
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
-        if (waits) result = wait.until(result);
+        if (waits) result = new AlterationWait(this, client).until(result);
         KeyspaceFormatter.print(this, result);
         return waits && AlterationWait.isUnderWay(result.keyspace())
-                ? wait.giveUp(result.keyspace())
+                ? Interruption.EXIT_CODE
                 : ExitCode.DONE;
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.cli.keyspace;
 
 import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.Subcommand;
-import io.quorate.cli.base.WaitLimit;
 import io.quorate.cli.keyspace.RebalancePlan.Move;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
@@ -17,7 +16,6 @@ import io.quorate.client.MemberStatus;
 import io.quorate.client.Placement;
 import io.quorate.client.Ring;
 import io.quorate.client.RingAlteration;
-import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
@@ -37,8 +35,8 @@ import java.util.TreeMap;
         footer = {
             "",
             "Run it after you have added a member or a zone. Without --apply it only shows its",
-            "plan. It moves one keyspace after the other, and all go on serving. If --timeout",
-            "is given and ends first, the exit code is 3: run the command again for the rest.",
+            "plan. It moves one keyspace after the other, and all go on serving. --timeout limits",
+            "each request, not the whole command.",
             "",
             "Examples:",
             "  kvctl keyspace rebalance",
@@ -51,7 +49,6 @@ final class KeyspaceRebalanceCommand extends Subcommand {
 
     @Override
     protected int run(KvClient client) throws IOException {
-        var wait = new AlterationWait(this, client, new WaitLimit(this));
         List<Keyspace> rings =
                 client.keyspaces().list().keyspaces().stream()
                         .filter(its -> its.ring().isPresent())
@@ -74,16 +71,8 @@ final class KeyspaceRebalanceCommand extends Subcommand {
             KeyspaceResult begun =
                     client.keyspaces()
                             .alter(move.keyspace().name(), KeyspaceLimits.NONE, alteration);
-            KeyspaceResult moved = wait.until(begun);
+            KeyspaceResult moved = new AlterationWait(this, client).until(begun);
             if (wasInterrupted()) return Interruption.EXIT_CODE;
-            if (AlterationWait.isUnderWay(moved.keyspace())) {
-                if (wantsJson())
-                    printError(
-                            "DEADLINE_PASSED",
-                            Outcome.UNKNOWN,
-                            moved.keyspace().name() + " is still moving");
-                return wait.giveUp(moved.keyspace());
-            }
             if (!wantsJson()) KeyspaceFormatter.print(this, moved);
             streams().flush();
         }

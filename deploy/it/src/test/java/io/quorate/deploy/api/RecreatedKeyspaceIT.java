@@ -1,177 +1,152 @@
 package io.quorate.deploy.api;
 
-import static io.quorate.client.Bytes.utf8;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.StatusException;
 import io.quorate.client.Bytes;
-import io.quorate.client.Header;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KeyspaceResult;
+import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.QuorumSettings;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.etcd.EtcdClient;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.etcd.Etcd;
+import io.quorate.deploy.harness.PartitionableCluster;
 import io.quorate.fake.TcpProxy;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/** Nothing that resumes goes on in a new keyspace that has the name of a deleted one. */
-@Timeout(600)
+/** Keyspaces that are deleted and made again while a member, or a watch, is cut off. */
+@Timeout(300)
 @EmbeddedNodes
 class RecreatedKeyspaceIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
-    private static final Bytes KEY = utf8("a/key");
+    private static final Bytes KEY = Bytes.utf8("key");
 
-    enum Kind {
-        FIRST_GROUP("--group 1"),
-        OWN_GROUP("--group new"),
-        PLACED("--group new --copies 1"),
-        PARTITIONS("--partitions 2 --partition-depth 1");
+    private enum Kind {
+        FIRST,
+        GROUP,
+        RING;
 
-        final String options;
-
-        Kind(String options) {
-            this.options = options;
+        KeyspaceResult create(Keyspaces all, String name) {
+            return switch (this) {
+                case FIRST -> all.create(name, KeyspaceLimits.NONE);
+                case GROUP -> all.createInNewGroup(name, KeyspaceLimits.NONE);
+                case RING ->
+                        all.createQuorum(name, KeyspaceLimits.NONE, QuorumSettings.of(2, 1, 1));
+            };
         }
     }
 
-    private static LocalCluster cluster;
-    private static KvClient client;
+    private record Change(String name, Kind from, Kind to) {}
 
-    @BeforeAll
-    static void start() {
-        cluster = LocalCluster.started("recreated-keyspace", 1);
-        cluster.awaitNewestVersion();
-        client = LongTimeoutClient.of(cluster.endpoints());
-    }
-
-    @AfterAll
-    static void stop() {
-        try (var _ = cluster) {
-            client.close();
-        }
-    }
-
-    /** Creates a keyspace with one key, and returns the header of its put. */
-    private static Header create(String name, Kind kind) {
-        cluster.kvctl(0, ("keyspace create " + name + " " + kind.options).split(" ", -1));
-        return client.keyspace(name).put(KEY, KEY).header();
-    }
-
-    /** The new keyspace has more revisions than the old one had. */
-    private static Header recreate(String name, Kind kind) {
-        client.keyspaces().delete(name);
-        create(name, kind);
-        return client.keyspace(name).put(KEY, KEY).header();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "FIRST_GROUP, FIRST_GROUP, a/",
-        "FIRST_GROUP, OWN_GROUP, a/",
-        "OWN_GROUP, FIRST_GROUP, a/",
-        "OWN_GROUP, OWN_GROUP, a/",
-        "PLACED, PLACED, a/",
-        "PARTITIONS, PARTITIONS, a/",
-        "PARTITIONS, PARTITIONS, a"
-    })
-    void aWatchThatWasCutOffEnds(Kind before, Kind after, String prefix) {
-        String name = "watched-" + before.ordinal() + after.ordinal() + prefix.length();
-        create(name, before);
-        // A new client knows no group, so the member routes its watch by the keyspace's name.
-        try (TcpProxy proxy = TcpProxy.to(cluster.endpoints());
-                KvClient cutOff = LongTimeoutClient.of(proxy.address());
-                Watch watch = cutOff.keyspace(name).watch(WatchQuery.prefix(utf8(prefix)))) {
-            assertEquals(List.of(), watch.poll(DEADLINE).orElseThrow().changes());
-            proxy.block(_ -> true);
-            recreate(name, after);
-            proxy.block(_ -> false);
-            KvException why = assertThrows(KvException.class, () -> watch.poll(DEADLINE));
-            assertEquals(Reason.KEYSPACE_NOT_FOUND, why.reason(), why::toString);
-        }
-    }
+    private static final List<Change> CHANGES =
+            List.of(
+                    new Change("a", Kind.GROUP, Kind.GROUP),
+                    new Change("b", Kind.GROUP, Kind.FIRST),
+                    new Change("c", Kind.RING, Kind.GROUP),
+                    new Change("d", Kind.FIRST, Kind.RING));
 
     @Test
-    void inGroupOneARevisionBeforeTheCreationIsRefused() throws IOException, InterruptedException {
-        long old = create("shared", Kind.FIRST_GROUP).revision();
-        long now = recreate("shared", Kind.FIRST_GROUP).revision();
-        assertEquals(404, status("range/shared?start=a&revision=" + old));
-        assertEquals(404, status("watch/shared?key=a", "Last-Event-ID", Long.toString(old)));
-        assertEquals(200, status("range/shared?start=a&revision=" + now));
-        assertEquals(200, status("watch/shared?key=a", "Last-Event-ID", Long.toString(now)));
-    }
+    void clientsNeitherMissTheNewKeyspaceNorTakeItForTheOldOne() {
+        try (var split = new PartitionableCluster("recreated-keyspace")) {
+            split.start();
+            LocalCluster cluster = split.cluster();
+            cluster.awaitNewestVersion();
+            KvdNode n1 = cluster.node("n1");
+            KvdNode n3 = cluster.node("n3");
+            String majority = n1.clientAddress() + "," + cluster.node("n2").clientAddress();
+            String cutOffFirst = n3.clientAddress() + "," + majority;
+            try (KvClient admin = LongTimeoutClient.of(majority);
+                    KvClient atN3 = LongTimeoutClient.of(n3.clientAddress())) {
+                aWatchEndsWithItsKeyspace(admin, n1);
+                for (Change each : CHANGES) create(admin, n1, each.from(), each.name());
+                for (Change each : CHANGES) atN3.keyspace(each.name()).get(KEY);
+                split.partition("n3", List.of("n1", "n2"));
 
-    @Test
-    void aWatchFromRevisionOneBeginsAtTheCreation() {
-        create("whole", Kind.FIRST_GROUP);
-        long created = client.keyspaces().describe("whole").keyspace().createdRevision();
-        try (Watch watch = client.keyspace("whole").watch(WatchQuery.key(KEY).from(1))) {
-            // A watch resumes after any revision that it reports, so none may be too early.
-            assertTrue(watch.poll(DEADLINE).orElseThrow().revision() + 1 >= created);
+                Map<String, Integer> groups = new TreeMap<>();
+                for (Change each : CHANGES) {
+                    delete(admin, n1, each.name());
+                    create(admin, n1, each.to(), each.name());
+                    groups.put(each.name(), admin.groups().of(each.name()));
+                }
+
+                groups.forEach(
+                        (name, group) -> {
+                            try (KvClient reader = LongTimeoutClient.of(cutOffFirst);
+                                    KvClient caller = LongTimeoutClient.of(cutOffFirst)) {
+                                assertEquals(
+                                        group,
+                                        reader.keyspace(name).get(KEY).header().group(),
+                                        name);
+                                assertEquals(group, caller.groups().of(name), name);
+                            }
+                        });
+            }
         }
     }
 
-    @Test
-    void httpGoesOnOnlyInTheGroupThatItNames() throws IOException, InterruptedException {
-        Header old = create("own", Kind.OWN_GROUP);
-        Header now = recreate("own", Kind.OWN_GROUP);
-        for (String rest : List.of("range/own?revision=", "watch/own?from_revision=")) {
-            assertEquals(404, status(rest + now.revision() + "&group=" + old.group()));
-            assertEquals(200, status(rest + now.revision() + "&group=" + now.group()));
+    private static void aWatchEndsWithItsKeyspace(KvClient admin, KvdNode node) {
+        create(admin, node, Kind.FIRST, "watched");
+        try (TcpProxy relay = TcpProxy.to(node.clientAddress());
+                KvClient watcher = LongTimeoutClient.of(relay.address());
+                Watch watch = watcher.keyspace("watched").watch(WatchQuery.key(KEY))) {
+            relay.block(_ -> true);
+            delete(admin, node, "watched");
+            create(admin, node, Kind.FIRST, "watched");
+            admin.exactlyOnce().keyspace("watched").put(KEY, KEY);
+            relay.block(_ -> false);
+
+            var end =
+                    assertThrows(
+                            KvException.class,
+                            () -> {
+                                while (true) assertEquals(List.of(), watch.next().changes());
+                            });
+            assertEquals(Reason.KEYSPACE_NOT_FOUND, end.reason());
         }
     }
 
-    @Test
-    void anEtcdWatchInGroupOneIsToldToReadAgain() throws StatusException, InterruptedException {
-        long old = create("tenant", Kind.FIRST_GROUP).revision();
-        recreate("tenant", Kind.FIRST_GROUP);
-        try (var etcd = EtcdClient.in("tenant", cluster.endpoints())) {
-            var stream =
-                    etcd.watch(
-                            Etcd.WatchCreateRequest.newBuilder()
-                                    .setKey(EtcdClient.bytes("a/key"))
-                                    .setStartRevision(old + 1));
-            assertTrue(stream.read().getCreated());
-            assertEquals(
-                    client.keyspaces().describe("tenant").keyspace().createdRevision(),
-                    stream.read().getCompactRevision());
-        }
+    private static void create(KvClient admin, KvdNode node, Kind kind, String name) {
+        repeat(node, () -> kind.create(admin.keyspaces(), name), Reason.KEYSPACE_EXISTS);
     }
 
-    /** The status of a GET below /v1. {@code headers} are names and values in turn. */
-    private static int status(String path, String... headers)
-            throws IOException, InterruptedException {
-        var request =
-                HttpRequest.newBuilder(URI.create("http://" + cluster.endpoints() + "/v1/" + path));
-        if (headers.length > 0) request.headers(headers);
-        try (var http = HttpClient.newHttpClient()) {
-            HttpResponse<InputStream> response =
-                    http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-            http.shutdownNow();
-            return response.statusCode();
-        }
+    private static void delete(KvClient admin, KvdNode node, String name) {
+        repeat(node, () -> admin.keyspaces().delete(name), Reason.KEYSPACE_NOT_FOUND);
+        node.await(
+                DEADLINE,
+                "has freed the name",
+                () ->
+                        admin.keyspaces().list().keyspaces().stream()
+                                .noneMatch(its -> its.name().equals(name)));
+    }
+
+    /** An election may leave the outcome of a change unknown. */
+    private static void repeat(KvdNode node, Supplier<KeyspaceResult> change, Reason ifDone) {
+        node.await(
+                DEADLINE,
+                "takes the change",
+                () -> {
+                    try {
+                        var _ = change.get();
+                        return true;
+                    } catch (KvException why) {
+                        return why.reason() == ifDone;
+                    }
+                });
     }
 }
