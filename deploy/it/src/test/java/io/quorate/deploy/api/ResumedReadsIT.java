@@ -1,0 +1,177 @@
+package io.quorate.deploy.api;
+
+import static io.quorate.client.Bytes.utf8;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusException;
+import io.quorate.client.Bytes;
+import io.quorate.client.Header;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchQuery;
+import io.quorate.client.core.Reason;
+import io.quorate.deploy.etcd.EtcdClient;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.etcd.Etcd;
+import io.quorate.fake.TcpProxy;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+
+/** Nothing that resumes goes on in a new keyspace that has the name of a deleted one. */
+@Timeout(600)
+@EmbeddedNodes
+class ResumedReadsIT {
+
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+    private static final Bytes KEY = utf8("a/key");
+
+    enum Kind {
+        FIRST_GROUP("--group 1"),
+        OWN_GROUP("--group new"),
+        PLACED("--group new --copies 1"),
+        PARTITIONS("--partitions 2 --partition-depth 1");
+
+        final String options;
+
+        Kind(String options) {
+            this.options = options;
+        }
+    }
+
+    private static LocalCluster cluster;
+    private static KvClient client;
+
+    @BeforeAll
+    static void start() {
+        cluster = LocalCluster.started("resumed-reads", 1);
+        cluster.awaitNewestVersion();
+        client = LongTimeoutClient.of(cluster.endpoints());
+    }
+
+    @AfterAll
+    static void stop() {
+        try (var _ = cluster) {
+            client.close();
+        }
+    }
+
+    /** Creates a keyspace with one key, and returns the header of its put. */
+    private static Header create(String name, Kind kind) {
+        cluster.kvctl(0, ("keyspace create " + name + " " + kind.options).split(" ", -1));
+        return client.keyspace(name).put(KEY, KEY).header();
+    }
+
+    /** The new keyspace has more revisions than the old one had. */
+    private static Header recreate(String name, Kind kind) {
+        client.keyspaces().delete(name);
+        create(name, kind);
+        return client.keyspace(name).put(KEY, KEY).header();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FIRST_GROUP, FIRST_GROUP, a/",
+        "FIRST_GROUP, OWN_GROUP, a/",
+        "OWN_GROUP, FIRST_GROUP, a/",
+        "OWN_GROUP, OWN_GROUP, a/",
+        "PLACED, PLACED, a/",
+        "PARTITIONS, PARTITIONS, a/",
+        "PARTITIONS, PARTITIONS, a"
+    })
+    void aWatchThatWasCutOffEnds(Kind before, Kind after, String prefix) {
+        String name = "watched-" + before.ordinal() + after.ordinal() + prefix.length();
+        create(name, before);
+        // A new client knows no group, so the member routes its watch by the keyspace's name.
+        try (TcpProxy proxy = TcpProxy.to(cluster.endpoints());
+                KvClient cutOff = LongTimeoutClient.of(proxy.address());
+                Watch watch = cutOff.keyspace(name).watch(WatchQuery.prefix(utf8(prefix)))) {
+            assertEquals(List.of(), watch.poll(DEADLINE).orElseThrow().changes());
+            proxy.block(_ -> true);
+            recreate(name, after);
+            proxy.block(_ -> false);
+            KvException why = assertThrows(KvException.class, () -> watch.poll(DEADLINE));
+            assertEquals(Reason.KEYSPACE_NOT_FOUND, why.reason(), why::toString);
+        }
+    }
+
+    @Test
+    void inGroupOneARevisionBeforeTheCreationIsRefused() throws IOException, InterruptedException {
+        long old = create("shared", Kind.FIRST_GROUP).revision();
+        long now = recreate("shared", Kind.FIRST_GROUP).revision();
+        assertEquals(404, status("range/shared?start=a&revision=" + old));
+        assertEquals(404, status("watch/shared?key=a", "Last-Event-ID", Long.toString(old)));
+        assertEquals(200, status("range/shared?start=a&revision=" + now));
+        assertEquals(200, status("watch/shared?key=a", "Last-Event-ID", Long.toString(now)));
+    }
+
+    @Test
+    void aWatchFromRevisionOneBeginsAtTheCreation() {
+        create("whole", Kind.FIRST_GROUP);
+        long created = client.keyspaces().describe("whole").keyspace().createdRevision();
+        try (Watch watch = client.keyspace("whole").watch(WatchQuery.key(KEY).from(1))) {
+            // A watch resumes after any revision that it reports, so none may be too early.
+            assertTrue(watch.poll(DEADLINE).orElseThrow().revision() + 1 >= created);
+        }
+    }
+
+    @Test
+    void httpGoesOnOnlyInTheGroupThatItNames() throws IOException, InterruptedException {
+        Header old = create("own", Kind.OWN_GROUP);
+        Header now = recreate("own", Kind.OWN_GROUP);
+        for (String rest : List.of("range/own?revision=", "watch/own?from_revision=")) {
+            assertEquals(404, status(rest + now.revision() + "&group=" + old.group()));
+            assertEquals(200, status(rest + now.revision() + "&group=" + now.group()));
+        }
+    }
+
+    @Test
+    void anEtcdWatchInGroupOneIsToldToReadAgain() throws StatusException, InterruptedException {
+        long old = create("tenant", Kind.FIRST_GROUP).revision();
+        recreate("tenant", Kind.FIRST_GROUP);
+        try (var etcd = EtcdClient.in("tenant", cluster.endpoints())) {
+            var stream =
+                    etcd.watch(
+                            Etcd.WatchCreateRequest.newBuilder()
+                                    .setKey(EtcdClient.bytes("a/key"))
+                                    .setStartRevision(old + 1));
+            assertTrue(stream.read().getCreated());
+            assertEquals(
+                    client.keyspaces().describe("tenant").keyspace().createdRevision(),
+                    stream.read().getCompactRevision());
+        }
+    }
+
+    /** The status of a GET below /v1. {@code headers} are names and values in turn. */
+    private static int status(String path, String... headers)
+            throws IOException, InterruptedException {
+        var request =
+                HttpRequest.newBuilder(URI.create("http://" + cluster.endpoints() + "/v1/" + path));
+        if (headers.length > 0) request.headers(headers);
+        try (var http = HttpClient.newHttpClient()) {
+            HttpResponse<InputStream> response =
+                    http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+            http.shutdownNow();
+            return response.statusCode();
+        }
+    }
+}
