@@ -127,7 +127,8 @@ public record GroupStorage<S>(
             } catch (IOException | StoreDamagedException failure) {
                 Optional<String> damage = StoreDamagedException.damageOf(failure);
                 if (damage.isEmpty()) throw failure;
-                log.requireRepairable(group, damage.get());
+                // A ring has no part in a promotion, and no other group needs it.
+                if (kind != StateKind.RING) log.requireRepairable(group, damage.get());
                 long released = log.released(group);
                 var directories =
                         StateDirectories.ofDamaged(disk, stores, kind, damage.get(), released);

@@ -12,12 +12,19 @@ import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.recovery.SoleSurvivor;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Route;
+import io.quorate.core.command.Usage;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.placement.Zones;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.node.DataDirStatus;
 
@@ -209,6 +216,41 @@ final class NodeStorageTest {
         }
         var written = new JournalRecord.Written(entries);
         storage.journal().write(List.of(new GroupAppend(GroupId.FIRST, List.of(written))));
+    }
+
+    @Test
+    void aRingThatDoesNotOpenStopsNoPromotion() throws Exception {
+        KvdConfig config = config("n1");
+        KeyspaceLocation ring = ringOn(config.id());
+        NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
+        var promoting =
+                new StartupLogs(
+                        storage.journal(),
+                        GroupStorage.LogSource.NONE,
+                        config.id(),
+                        NodeStorage.Purpose.SERVING,
+                        true,
+                        true);
+        var opener =
+                new GroupStorage.Opener(config, storage.budgets(), StoreListener.NONE, promoting);
+        opener.ring(ring).directories().close();
+        Path files = RosterFile.statePath(config.node().dataDir(), ring.group());
+        try (Stream<Path> all = Files.walk(files)) {
+            Path current = all.filter(its -> its.endsWith("CURRENT")).findAny().orElseThrow();
+            Files.writeString(current, "damaged");
+        }
+        try (var directories = opener.ring(ring).directories()) {
+            assertTrue(directories.wasUnopened());
+        }
+        storage.journal().close();
+        storage.close();
+    }
+
+    private static KeyspaceLocation ringOn(NodeId node) {
+        var settings = new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS);
+        Bytes secret = Bytes.wrap(new byte[Ring.SECRET_BYTES]);
+        var route = new Route.OnRing(Ring.create(settings, secret, List.of(node), Zones.NONE));
+        return new KeyspaceLocation(new GroupId(2), Keyspace.ofDefault(Usage.NONE), route);
     }
 
     @Test
