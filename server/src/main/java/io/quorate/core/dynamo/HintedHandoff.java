@@ -10,6 +10,7 @@ import io.quorate.core.dynamo.api.StoreEdit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Stores rows for unreachable replicas, and retries delivery periodically (Dynamo, 4.6). */
 final class HintedHandoff {
@@ -50,6 +51,7 @@ final class HintedHandoff {
     void tick() {
         if (buffer.durable().backlog().hints() == 0) return;
         ctx.scheduleTick();
+        if (countsLostHints()) buffer.change(buffer.metadata().withoutHints());
         for (NodeId replica : ctx.ring().replicas()) {
             List<Hint> first = hintsFor(replica, 1);
             if (first.isEmpty()) continue;
@@ -59,6 +61,17 @@ final class HintedHandoff {
                 if (hasExpired(hint)) drop(hint, RingStatus.Count.HINTS_DROPPED);
             }
         }
+    }
+
+    /**
+     * Whether the metadata counts hints although none is stored, as after the salvage of a damaged
+     * store. The member would never again report itself as settled.
+     */
+    private boolean countsLostHints() {
+        return changing.isEmpty()
+                && ctx.acceptsEdits()
+                && IntStream.range(0, ctx.ring().seats().size())
+                        .allMatch(seat -> ctx.stored.hints(seat, 1).isEmpty());
     }
 
     private boolean hasExpired(Hint hint) {

@@ -60,6 +60,7 @@ class FsyncOrderTest extends ScriptedRingFixture {
         letTheDiskWork(outsider);
         assertEquals(
                 List.of(new RingMessage.Hints(List.of()), new RingMessage.Hints(List.of())), pages);
+        assertEquals(1, outsider.count(RingStatus.Count.HINTS_DELIVERED));
         assertEquals(0, outsider.status().hints());
     }
 

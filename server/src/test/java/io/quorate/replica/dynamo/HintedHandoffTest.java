@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RingValues;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.StoreBatch;
 
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +99,31 @@ class HintedHandoffTest extends RingFixture {
         put(a, 2, "milk");
         time.advance(10);
         assertEquals(1, cluster.nodes.getLast().count(RingStatus.Count.HINTS_DROPPED));
+    }
+
+    @Test
+    void hintsThatASalvageHasLostAreNoLongerCounted() {
+        cluster.cutOff(c);
+        done(sloppyPut(3));
+        assertEquals(1, hints());
+        for (var node : cluster.nodes) {
+            StoreBatch batch = node.disk.store.batch();
+            batch.deleteRange(
+                    ColumnFamily.HISTORY,
+                    RingStoreLayout.hintPrefix(0),
+                    RingStoreLayout.hintPrefix(3));
+            assertTrue(node.disk.store.write(batch));
+        }
+        await(() -> hints() == 0);
+    }
+
+    @Test
+    void droppingAHintThatWasNotCountedLeavesReadableMetadata() {
+        RingMetadata salvaged = RingMetadata.initial(a.roster, a.id);
+        var row = new RowWriter(64);
+        RingMetadataCodec.write(row, salvaged.plusHints(-1, -100));
+        assertEquals(
+                salvaged, RingMetadataCodec.read(new RowReader(row.done(), "metadata"), a.roster));
     }
 
     @Test

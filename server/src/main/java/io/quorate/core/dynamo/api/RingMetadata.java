@@ -107,8 +107,14 @@ public record RingMetadata(
                 new RepairBacklog(backlog.changesBytes + bytes, backlog.hints, backlog.hintBytes));
     }
 
+    /** The sums stop at 0, because a salvaged store may hold hints that they do not count. */
     public RingMetadata plusHints(int count, long bytes) {
-        long hints = backlog.hints + count;
-        return with(new RepairBacklog(backlog.changesBytes, hints, backlog.hintBytes + bytes));
+        long hints = Math.max(0, backlog.hints + count);
+        long hintBytes = Math.max(0, backlog.hintBytes + bytes);
+        return with(new RepairBacklog(backlog.changesBytes, hints, hintBytes));
+    }
+
+    public RingMetadata withoutHints() {
+        return with(new RepairBacklog(backlog.changesBytes, 0, 0));
     }
 }
