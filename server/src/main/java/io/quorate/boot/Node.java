@@ -17,6 +17,7 @@ import io.quorate.boot.config.AdvertisedAddresses;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.config.PlainTextPorts;
+import io.quorate.boot.console.ClosedAuthority;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.recovery.RootPasswordReset;
@@ -339,7 +340,7 @@ public final class Node implements AutoCloseable {
                 metrics::scrape,
                 console.pages(),
                 config.httpHosts(config.addresses().httpListen()),
-                console.authority(),
+                first.isDormant ? new ClosedAuthority() : console.authority(),
                 config.users().areMetricsOpen());
     }
 
