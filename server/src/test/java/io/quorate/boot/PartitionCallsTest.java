@@ -226,6 +226,8 @@ final class PartitionCallsTest {
     @Test
     void anOldClientsGetGivesItsPartitionOneRevision() throws StatusException {
         KvClient fresh = create("fresh", 2, 0);
+        // Unlike the stub, the client waits for the partition's first leader.
+        assertEquals(0, fresh.get(utf8("key")).header().revision());
         var kv = KvGrpc.newBlockingV2Stub(nodes.plain(nodes.clientPort(1)));
         var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"));
         get.getContextBuilder().setKeyspace("fresh");
