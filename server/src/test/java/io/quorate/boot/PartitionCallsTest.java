@@ -102,7 +102,10 @@ final class PartitionCallsTest {
         client.keyspaces()
                 .createPartitioned(
                         name, KeyspaceLimits.NONE, partitions, depth, TenantSettings.DEFAULT);
-        return client.keyspace(name);
+        KvClient created = client.keyspace(name);
+        // The range waits for a leader of every partition, as a plain stub would not.
+        assertEquals(List.of(), keys(created, RangeQuery.prefix(Bytes.EMPTY)));
+        return created;
     }
 
     private static Partitioning partitions() {
@@ -226,7 +229,6 @@ final class PartitionCallsTest {
     @Test
     void anOldClientsGetGivesItsPartitionOneRevision() throws StatusException {
         KvClient fresh = create("fresh", 2, 0);
-        // Unlike the stub, the client waits for the partition's first leader.
         assertEquals(0, fresh.get(utf8("key")).header().revision());
         var kv = KvGrpc.newBlockingV2Stub(nodes.plain(nodes.clientPort(1)));
         var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"));
