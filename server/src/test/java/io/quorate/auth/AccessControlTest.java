@@ -509,7 +509,7 @@ final class AccessControlTest {
         String unseen = tokenOf(node(CLUSTER));
         assertEquals(Status.Code.OK, watch(verified));
 
-        assertTrue(state.beginEpoch(CLUSTER, Members.NONE));
+        assertTrue(state.beginEpoch(CLUSTER, Members.NONE, 0));
 
         assertEquals(Status.Code.UNAUTHENTICATED, watch(verified));
         assertEquals(Status.Code.UNAUTHENTICATED, watch(unseen));

@@ -81,7 +81,7 @@ public record KeyspaceResolver(
      * name's high-water mark tells. A deletion before cluster version 10 has left none.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
-        return revision < createdRevision(name) && revision <= state.revisionMark(name);
+        return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
     }
 
     /**

@@ -91,7 +91,7 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
                             founders.learners(),
                             LostGroups.revisionAbove(
                                     location,
-                                    first.state().revisionMark(location.keyspace().name()),
+                                    first.state().revisionMarks().of(location.keyspace().name()),
                                     first.state().epoch())));
         }
         return changes;

@@ -319,7 +319,7 @@ final class BackupRestorer {
         }
         var state = new KeyValueMachine(directories.live(), 0);
         saved.put(group, SnapshotContents.of(state));
-        floor = Math.max(floor, state.revisionMark());
+        floor = Math.max(floor, state.revisionMarks().ofCluster(state.revision()));
         if (!state.beginEpoch(clusterId, founders, floor) || !directories.flush()) throw diskFull();
         return state;
     }

@@ -21,8 +21,6 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.directory.LostGroups;
-import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
@@ -76,7 +74,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.function.UnaryOperator;
 
 /**
  * The replicated key-value state machine. It applies committed entries in log order, and serves
@@ -175,8 +172,8 @@ public final class KeyValueMachine {
         this.clients = new ClientTable(store, digest, pending.cost());
         this.leases = new LeaseTable(store, digest, pending.cost(), cache);
         this.keyspaces = new KeyspaceTable(store, digest);
-        this.marks = new RevisionMarkTable(store, digest);
-        this.directory = new DirectoryTable(store, digest, keyspaces, marks);
+        this.marks = new RevisionMarkTable(store, digest, version);
+        this.directory = new DirectoryTable(store, digest, keyspaces, marks, lineage, version);
         this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
         this.txns = new TxnTable(store, digest, pending.cost());
         this.authorizer =
@@ -275,30 +272,9 @@ public final class KeyValueMachine {
         return isBegun;
     }
 
-    /** Begins the epoch of a restore without a floor. */
-    public boolean beginEpoch(long clusterId, Members founders) {
-        return beginEpoch(clusterId, founders, 0);
-    }
-
-    /**
-     * The cluster's high-water mark of revisions; 0 if it keeps none yet. Only group 1 knows it.
-     */
-    public long revisionMark() {
-        return keepsMarks() ? Math.max(marks.highest(), revision()) : 0;
-    }
-
-    /** The high-water mark of a keyspace's name; 0 if it has none. Only group 1 knows it. */
-    public long revisionMark(String keyspace) {
-        return marks.of(keyspace);
-    }
-
-    /** Whether group 1 must be told of a revision of a keyspace's group. Only group 1 knows it. */
-    public boolean needsRecord(String keyspace, long revision) {
-        return keepsMarks() && marks.lags(keyspace, revision);
-    }
-
-    private boolean keepsMarks() {
-        return isOfFirstGroup() && version.now() >= ClusterVersion.WITH_REVISION_MARKS;
+    /** The high-water marks of revisions; empty except in group 1. */
+    public RevisionMarkTable revisionMarks() {
+        return marks;
     }
 
     /** The hash of the live state, equal on all replicas that have applied the same entries. */
@@ -553,15 +529,9 @@ public final class KeyValueMachine {
                 Optional<Members> before = members.committed();
                 Outcome outcome = members.change(entry.payload());
                 if (beginsEpoch(entry)) {
-                    lineage.beginEpoch(LineageTable.Origin.FAILOVER, pending.revision());
+                    lineage.beginAfterLoss(pending.revision());
                     new PromotionEpoch(
-                                    store,
-                                    digest,
-                                    pending,
-                                    keyspaces,
-                                    directory,
-                                    Optional.of(marks).filter(_ -> keepsMarks()),
-                                    accounts,
+                                    store, digest, pending, keyspaces, directory, marks, accounts,
                                     txns)
                             .begin(entry, before, epoch, time.now(), batch);
                 } else if (members.now().ids().size() == 1) allowForLostEntries();
@@ -602,12 +572,8 @@ public final class KeyValueMachine {
                         && raise.version() >= ClusterVersion.WITH_MULTI_TXNS;
         if (bringsTxns && members.now().ids().size() == 1 && !members.now().removed().isEmpty())
             txns.skipNumbers();
-        // A new cluster goes from the first version straight to the newest.
-        boolean bringsHistoryIds =
-                version.now() > ClusterVersion.FIRST
-                        && version.now() < ClusterVersion.WITH_HISTORY_IDS
-                        && raise.version() >= ClusterVersion.WITH_HISTORY_IDS;
-        if (bringsHistoryIds && isOfFirstGroup()) lineage.upgraded(pending.revision());
+        if (isOfFirstGroup())
+            lineage.raiseVersion(version.now(), raise.version(), pending.revision());
         return version.raise(raise);
     }
 
@@ -646,7 +612,7 @@ public final class KeyValueMachine {
             }
             case Command.HoldHistory hold -> holds.apply(hold, pending.revision(), now);
             case Command.RaiseVersion raise -> raiseVersion(raise);
-            case Command.BeginHistory() -> beginHistory();
+            case Command.BeginHistory() -> lineage.beginAfterLoss(pending.revision());
             case Command.SetHistoryId set -> lineage.setId(set, pending.revision());
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
@@ -664,13 +630,14 @@ public final class KeyValueMachine {
                     LossLog.record(epoch, losses, digest, batch);
             case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
             case Command.ChangePlacement(PlacementChange change) ->
-                    changePlacement(it -> PlacementRules.apply(change, it, members.now()));
+                    directory.changePlacement(change, members.now(), pending.revision());
             case Command.DeleteKeyspace delete ->
-                    txns.blocks(delete) ? CommandExecutor.KEY_LOCKED : delete(delete);
-            case Command.RecordRevision(String keyspace, long revision) -> {
-                marks.record(keyspace, revision);
-                yield NOTHING;
-            }
+                    txns.blocks(delete)
+                            ? CommandExecutor.KEY_LOCKED
+                            : directory.delete(
+                                    delete, members.now(), pending.revision(), this::nextRevision);
+            case Command.RecordRevision(String keyspace, long revision) ->
+                    marks.record(keyspace, revision);
             case Command.ChangeAccounts(AccountChange change) ->
                     accounts.change(change, version.now(), pending::advance);
             case Command.SetRights(Accounts copy) -> accounts.copy(copy);
@@ -680,34 +647,9 @@ public final class KeyValueMachine {
         };
     }
 
-    /** Changes the directory, and begins a new history if the change records a lost group. */
-    private Outcome changePlacement(UnaryOperator<Directory> change) {
-        return directory.update(
-                before -> {
-                    Directory after = change.apply(before);
-                    if (!after.placement().losses().equals(before.placement().losses()))
-                        beginHistory();
-                    return after;
-                });
-    }
-
-    /** Retention keeps the last backup of the history that ends, which has the lost keys. */
-    private Outcome beginHistory() {
-        lineage.beginEpoch(LineageTable.Origin.FAILOVER, pending.revision());
-        return NOTHING;
-    }
-
-    private Outcome delete(Command.DeleteKeyspace delete) {
-        if (keepsMarks()) directory.leaveMark(delete.keyspace(), pending.revision() + 1);
-        if (version.now() >= ClusterVersion.WITH_SAFE_RECOVERY)
-            changePlacement(it -> LostGroups.beforeDeletion(it, delete.keyspace(), members.now()));
-        return directory.delete(delete, this::nextRevision);
-    }
-
     /** Makes the revision at which group 1 creates a keyspace of its own. */
     private long advanceAboveMark(String name) {
-        long mark = marks.of(name);
-        if (mark > pending.revision() && mark <= Limits.REVISION_FLOOR_MAX) jumpTo(mark);
+        marks.jumpFor(name, pending.revision()).ifPresent(this::jumpTo);
         return pending.advance();
     }
 
@@ -749,8 +691,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Also ends the current batch of applied entries, so that this jump is written to the store.
-     * The next jump reads the list of earlier jumps from there.
+     * Jumps to a revision, and ends the current batch of applied entries, so that this jump is
+     * written to the store. The next jump reads the list of earlier jumps from there.
      */
     private void jumpTo(long first) {
         long last = pending.revision();

@@ -1,6 +1,5 @@
 package io.quorate.core.state;
 
-import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
@@ -22,8 +21,6 @@ import java.util.Optional;
  * Begins a {@link NewEpoch} after a standby site's promotion or a recovery from a lost majority.
  * Both write a membership entry, and the epoch begins when that entry is applied. The entry gets a
  * batch of its own, and then the state is reloaded from the store.
- *
- * @param marks empty unless the group keeps the high-water marks of revisions
  */
 record PromotionEpoch(
         Store store,
@@ -31,7 +28,7 @@ record PromotionEpoch(
         BatchChanges changes,
         KeyspaceTable keyspaces,
         DirectoryTable directory,
-        Optional<RevisionMarkTable> marks,
+        RevisionMarkTable marks,
         AccountTable accounts,
         TxnTable txns) {
 
@@ -61,8 +58,7 @@ record PromotionEpoch(
         }
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
-        // The lost entries may have raised the cluster's mark.
-        marks.ifPresent(its -> its.raise(Keyspaces.DEFAULT_NAME, its.highest() + next.jump()));
+        marks.beginEpoch(next.jump());
         directory.update(it -> it.inNextEpoch(members, epoch));
         // Recreate the quorum keyspaces that lost all replicas, but only if a standby site was
         // promoted. After a recovery from a lost majority, that is left to the operator.

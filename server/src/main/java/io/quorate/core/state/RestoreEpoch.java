@@ -97,7 +97,7 @@ final class RestoreEpoch {
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
         restoreAccounts();
         var lineage = new LineageTable(store, digest);
-        lineage.beginEpoch(LineageTable.Origin.RESTORE, saved.revision());
+        lineage.beginAfterRestore(saved.revision());
         lineage.write(batch);
         var keyspaces = new KeyspaceTable(store, digest);
         keyspaces.skipNumbers(next.keyspacesJump());

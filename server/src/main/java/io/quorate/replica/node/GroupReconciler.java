@@ -325,7 +325,7 @@ public final class GroupReconciler {
                             .orElse(0L);
             long revision = Math.max(reported, managed == null ? 0 : managed.state.revision());
             String name = location.keyspace().name();
-            if (first().state.needsRecord(name, revision))
+            if (first().state.revisionMarks().lags(name, revision))
                 first().propose(new Command.RecordRevision(name, revision));
         }
     }

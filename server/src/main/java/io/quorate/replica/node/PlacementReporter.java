@@ -129,7 +129,7 @@ final class PlacementReporter {
         Members applied = state.members().orElse(Members.NONE);
         String name = location.keyspace().name();
         Optional<Keyspace> keyspace = state.keyspaces().named(name);
-        if (keyspace.isEmpty() && first.needsRecord(name, state.revision()))
+        if (keyspace.isEmpty() && first.revisionMarks().lags(name, state.revision()))
             keyspace = Optional.of(location.keyspace());
         return new Leadership(
                 managed.engine.view().round(),

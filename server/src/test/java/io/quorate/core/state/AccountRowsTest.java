@@ -152,7 +152,7 @@ final class AccountRowsTest {
         cluster.setUpUsers();
         cluster.change(new AccountChange.AddSigningKey(Bytes.utf8("key")));
         Accounts saved = first.state.accounts();
-        assertTrue(first.state.beginEpoch(2, Members.NONE));
+        assertTrue(first.state.beginEpoch(2, Members.NONE, 0));
         assertEquals(first.scanned(), first.state.digest());
         assertEquals(saved.users(), first.state.accounts().users());
         assertEquals(List.of(), first.state.accounts().signingKeys());
@@ -165,7 +165,7 @@ final class AccountRowsTest {
     @Test
     void aRestoreDropsTheCopyOfAGroup() {
         cluster.setUpUsers();
-        assertTrue(other.state.beginEpoch(2, Members.NONE));
+        assertTrue(other.state.beginEpoch(2, Members.NONE, 0));
         assertEquals(Accounts.NONE, other.state.accounts());
         assertEquals(other.scanned(), other.state.digest());
     }

@@ -208,8 +208,8 @@ class BulkDeletionTest {
     void aStateThatWasSavedMeanwhileIsRestoredWithoutATraceOfIt() {
         bulk.begin(STEPS - 1);
         bulk.restart();
-        assertTrue(bulk.state.beginEpoch(1, Members.NONE));
-        assertTrue(ordinary.state.beginEpoch(1, Members.NONE));
+        assertTrue(bulk.state.beginEpoch(1, Members.NONE, 0));
+        assertTrue(ordinary.state.beginEpoch(1, Members.NONE, 0));
         assertEquals(ordinary.rows(), bulk.rows());
     }
 

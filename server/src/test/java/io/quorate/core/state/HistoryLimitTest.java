@@ -169,7 +169,7 @@ class HistoryLimitTest {
     @Test
     void theCountOutlivesARestore() {
         fill();
-        assertTrue(group.state.beginEpoch(0, Members.NONE));
+        assertTrue(group.state.beginEpoch(0, Members.NONE, 0));
         assertEquals(FULL, put());
         group.apply(new Command.Compact(group.state.revision()));
         assertInstanceOf(Outcome.Put.class, put());

@@ -245,7 +245,7 @@ class KeyspaceLoaderTest {
                 Members.withoutAddresses(west, List.of())
                         .inEpoch(1)
                         .entry(1, state.applied().index() + 1));
-        assertTrue(state.beginEpoch(0, Members.NONE));
+        assertTrue(state.beginEpoch(0, Members.NONE, 0));
         long restored = state.revision();
         group.apply(at(0, events(put(2, 0, "a"))));
         assertEquals(DONE, group.apply(at(0, new LoadStep.Finish(2))));

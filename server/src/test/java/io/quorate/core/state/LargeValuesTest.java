@@ -199,7 +199,7 @@ class LargeValuesTest {
     @Test
     void aRestoreKeepsTheValuesOfAnUnfinishedBulkDelete() {
         beginBulkDelete(state);
-        assertTrue(state.beginEpoch(1, Members.NONE));
+        assertTrue(state.beginEpoch(1, Members.NONE, 0));
         assertEquals(3, valuesAfterPurge());
     }
 

@@ -77,7 +77,7 @@ class PromotionEpochTest {
         TxnGroups.Group restored = new TxnGroups(TxnGroups.Hardship.NONE).a;
         for (int epoch = 1; epoch <= 4; epoch++) promote(first, epoch);
         // This cluster id has the shortest jump.
-        assertTrue(restored.state.beginEpoch(0, Members.NONE));
+        assertTrue(restored.state.beginEpoch(0, Members.NONE, 0));
 
         assertTrue(restored.state.revision() > first.state.revision() + NewEpoch.FAILOVER_JUMP_MIN);
         assertTrue(register(restored) > register(first) + NewEpoch.FAILOVER_JUMP_MIN);

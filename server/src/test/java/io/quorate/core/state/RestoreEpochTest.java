@@ -47,7 +47,7 @@ class RestoreEpochTest {
     }
 
     private void begin() {
-        assertTrue(machine.beginEpoch(CLUSTER, Members.NONE));
+        assertTrue(machine.beginEpoch(CLUSTER, Members.NONE, 0));
         assertEquals(scanned(), machine.digest());
     }
 
@@ -98,7 +98,7 @@ class RestoreEpochTest {
     void theEpochGrowsOnlyIfTheStoreAcceptsIt() {
         apply(put("a", "1"));
         store.stall(true);
-        assertFalse(machine.beginEpoch(CLUSTER, Members.NONE));
+        assertFalse(machine.beginEpoch(CLUSTER, Members.NONE, 0));
         assertEquals(0, machine.epoch());
         assertEquals(1, machine.revision());
         store.stall(false);
@@ -111,10 +111,10 @@ class RestoreEpochTest {
     @Test
     void aClusterRestoredAfterAnotherGivesOtherRevisionsThanThat() {
         apply(put("a", "1"));
-        machine.beginEpoch(1, Members.NONE);
+        machine.beginEpoch(1, Members.NONE, 0);
         long first = machine.revision();
         var again = new KeyValueMachine(new MemoryStore());
-        again.beginEpoch(2, Members.NONE);
+        again.beginEpoch(2, Members.NONE, 0);
         assertTrue(Math.abs(first - again.revision()) >= NewEpoch.RESTORE_JUMP_MIN - 1);
     }
 

@@ -12,7 +12,6 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.table.RevisionMarkTable;
 import io.quorate.core.store.MemoryStore;
 
@@ -97,10 +96,10 @@ class RevisionMarksTest {
 
     @Test
     void aRecordedRevisionOutlivesItsGroup() {
-        assertFalse(first.state.needsRecord("b", 1_000));
-        assertTrue(first.state.needsRecord("b", HIGH));
+        assertFalse(first.state.revisionMarks().lags("b", 1_000));
+        assertTrue(first.state.revisionMarks().lags("b", HIGH));
         first.apply(new Command.RecordRevision("b", HIGH));
-        assertFalse(first.state.needsRecord("b", HIGH + 1_000));
+        assertFalse(first.state.revisionMarks().lags("b", HIGH + 1_000));
 
         first.apply(new Command.DeleteKeyspace(groups.b.keyspace));
         assertAbove(HIGH + 1_000, groups.create("b", PLAIN));
@@ -121,7 +120,7 @@ class RevisionMarksTest {
     @Test
     void aRestoredClusterPassesAKeyspaceThatWasRestoredAfterItsBackup() {
         first.apply(new Command.RecordRevision("c", HIGH));
-        long markOfBackup = first.state.revisionMark();
+        long markOfBackup = first.state.revisionMarks().ofCluster(first.state.revision());
         first.apply(new Command.DeleteKeyspace(groups.b.keyspace));
         long seen = restore("b", 5, 1).state.revision();
 
@@ -139,8 +138,7 @@ class RevisionMarksTest {
 
     @Test
     void aFullTableForgetsNamesButNotTheirMarks() {
-        var store = new MemoryStore();
-        var marks = new RevisionMarkTable(store, new IncrementalDigest(store));
+        var marks = new KeyValueMachine(new MemoryStore()).revisionMarks();
         int names = RevisionMarkTable.NAMES_MAX + 5;
         for (int i = 1; i <= names; i++) marks.raise("k" + i, i);
 

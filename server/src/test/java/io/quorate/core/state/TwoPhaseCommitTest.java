@@ -393,7 +393,7 @@ final class TwoPhaseCommitTest {
     @Test
     void aRestoreDropsOpenPartsWithTheirLocks() {
         prepared(b.writes("1"));
-        assertTrue(b.state.beginEpoch(7, Members.NONE));
+        assertTrue(b.state.beginEpoch(7, Members.NONE, 0));
         assertTrue(b.state.txns().isIdle());
         assertDone(b.apply(b.put("k", "2")));
     }

@@ -209,7 +209,9 @@ final class GroupReconcilerTest {
         delete(group, "a");
         run(1);
         assertEquals(List.of(), reconciler.directory().locations());
-        assertTrue(first.state.revisionMark() > group.state.revision());
+        assertTrue(
+                first.state.revisionMarks().ofCluster(first.state.revision())
+                        > group.state.revision());
     }
 
     @Test

@@ -44,7 +44,7 @@ class RevisionReadTest {
         var state = new KeyValueMachine(new MemoryStore());
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("a"), Bytes.utf8("1"));
         assertTrue(state.apply(List.of(Entry.command(1, 1, CommandCodec.encode(put)))).isPresent());
-        assertTrue(state.beginEpoch(0, Members.NONE));
+        assertTrue(state.beginEpoch(0, Members.NONE, 0));
         long restored = state.revision();
         for (long revision : new long[] {1, 2, restored}) {
             new RevisionRead(revision, response).serve(state, ReplicaPosition.of(1, state));

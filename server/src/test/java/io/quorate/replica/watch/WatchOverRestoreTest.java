@@ -31,7 +31,7 @@ class WatchOverRestoreTest {
     @BeforeEach
     void restore() {
         machine.apply(put("a", "1"), put("a", "2"));
-        assertTrue(machine.state.beginEpoch(0, Members.NONE));
+        assertTrue(machine.state.beginEpoch(0, Members.NONE, 0));
         restored = machine.state.revision();
         var next = CommandCodec.encode(put("a", "new"));
         var entry = Entry.command(1, machine.state.applied().index() + 1, next);

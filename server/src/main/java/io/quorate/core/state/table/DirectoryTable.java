@@ -1,13 +1,17 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.LostGroups;
+import io.quorate.core.directory.PlacementRules;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.Store;
@@ -29,16 +33,22 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
 
     private final KeyspaceTable keyspaces;
     private final RevisionMarkTable marks;
+    private final LineageTable lineage;
+    private final ClusterVersionTable version;
     private final long epoch;
 
     public DirectoryTable(
             Store store,
             IncrementalDigest digest,
             KeyspaceTable keyspaces,
-            RevisionMarkTable marks) {
+            RevisionMarkTable marks,
+            LineageTable lineage,
+            ClusterVersionTable version) {
         super(store, digest, KEY, Directory::decode, Directory::encode, Directory.EMPTY);
         this.keyspaces = keyspaces;
         this.marks = marks;
+        this.lineage = lineage;
+        this.version = version;
         this.epoch = RowLayout.epoch(store);
     }
 
@@ -109,24 +119,41 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         return new Outcome.Nothing();
     }
 
-    /** Leaves a mark for the name of a keyspace that group 1 deletes at this revision. */
-    public void leaveMark(int keyspace, long revision) {
-        keyspaces
-                .live(keyspace)
-                .map(Keyspace::name)
-                .ifPresent(
-                        name ->
-                                marks.raise(
-                                        name,
-                                        now().named(name)
-                                                        .flatMap(KeyspaceLocation::engine)
-                                                        .isPresent()
-                                                ? RevisionMarkTable.MARGIN
-                                                : revision));
+    /** Changes where groups live. {@code revision} is the present one of group 1. */
+    public Outcome changePlacement(PlacementChange change, Members cluster, long revision) {
+        setWithLosses(PlacementRules.apply(change, now(), cluster), revision);
+        return new Outcome.Nothing();
     }
 
-    /** Deletes a keyspace. If it has a dedicated group or ring, removes that from the directory. */
-    public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
+    /** Replaces the directory, and begins a new history if the new one records a lost group. */
+    private void setWithLosses(Directory next, long revision) {
+        if (!next.placement().losses().equals(now().placement().losses()))
+            lineage.beginAfterLoss(revision);
+        set(next);
+    }
+
+    /** Marks the name of a keyspace that group 1 deletes at this revision. */
+    private void leaveMark(String name, long revision) {
+        boolean hasOwnGroup = now().named(name).flatMap(KeyspaceLocation::engine).isPresent();
+        marks.raise(name, hasOwnGroup ? RevisionMarkTable.MARGIN : revision);
+    }
+
+    /**
+     * Deletes a keyspace. If it has a dedicated group or ring, removes that from the directory.
+     *
+     * @param revision the present revision
+     */
+    public Outcome delete(
+            Command.DeleteKeyspace command,
+            Members cluster,
+            long revision,
+            LongSupplier nextRevision) {
+        if (marks.areKept())
+            keyspaces
+                    .live(command.keyspace())
+                    .ifPresent(its -> leaveMark(its.name(), revision + 1));
+        if (version.now() >= ClusterVersion.WITH_SAFE_RECOVERY)
+            setWithLosses(LostGroups.beforeDeletion(now(), command.keyspace(), cluster), revision);
         set(now().without(command.keyspace()));
         return keyspaces.delete(command, nextRevision);
     }

@@ -1,6 +1,7 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.digest.IncrementalDigest;
@@ -12,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The cluster's history and those from which it descends, oldest first. Each epoch is a history of
- * its own, with a random id. The cluster's id cannot tell histories apart, because a cluster that
- * is wiped and begins again with the same settings has the same id. Only group 1 has this row, from
- * cluster version 10 on.
+ * The cluster's history and those from which it descends, oldest first. Each epoch, and each loss
+ * of a group or of replicas, begins a history with a random id. The cluster's id cannot tell
+ * histories apart, because a cluster that is wiped and begins again with the same settings has the
+ * same id. Only group 1 has this row, from cluster version 10 on.
  */
 public final class LineageTable extends SingleRowTable<List<LineageTable.History>> {
 
@@ -63,16 +64,28 @@ public final class LineageTable extends SingleRowTable<List<LineageTable.History
         return new Outcome.Nothing();
     }
 
-    /** Begins the lineage of a cluster that comes from an earlier cluster version. */
-    public void upgraded(long revision) {
-        begin(Origin.UPGRADE, revision);
+    /**
+     * Begins the lineage of a cluster that has run without ids. A new cluster is no such cluster:
+     * it goes from the first version straight to the newest.
+     */
+    public void raiseVersion(int from, int to, long revision) {
+        int needed = ClusterVersion.WITH_HISTORY_IDS;
+        if (from > ClusterVersion.FIRST && from < needed && to >= needed)
+            begin(Origin.UPGRADE, revision);
+    }
+
+    /** Begins the history of a restored cluster. A state without a lineage stays as it is. */
+    public void beginAfterRestore(long baseRevision) {
+        if (!now().isEmpty()) begin(Origin.RESTORE, baseRevision);
     }
 
     /**
-     * Begins the history of a new epoch, or of a loss. A state without a lineage stays as it is.
+     * Begins a history after a loss of writes, so that retention keeps the last backup that has
+     * them. A state without a lineage stays as it is.
      */
-    public void beginEpoch(Origin origin, long baseRevision) {
-        if (!now().isEmpty()) begin(origin, baseRevision);
+    public Outcome beginAfterLoss(long baseRevision) {
+        if (!now().isEmpty()) begin(Origin.FAILOVER, baseRevision);
+        return new Outcome.Nothing();
     }
 
     private void begin(Origin origin, long baseRevision) {

@@ -1,8 +1,11 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.LoadStep;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -11,6 +14,7 @@ import io.quorate.core.store.Store;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,7 +41,10 @@ public final class RevisionMarkTable extends SingleRowTable<SortedMap<String, Lo
 
     private static final Bytes KEY = Bytes.utf8("gm");
 
-    public RevisionMarkTable(Store store, IncrementalDigest digest) {
+    private final boolean isOfFirstGroup;
+    private final ClusterVersionTable version;
+
+    public RevisionMarkTable(Store store, IncrementalDigest digest, ClusterVersionTable version) {
         super(
                 store,
                 digest,
@@ -45,6 +52,13 @@ public final class RevisionMarkTable extends SingleRowTable<SortedMap<String, Lo
                 RevisionMarkTable::decode,
                 RevisionMarkTable::encode,
                 new TreeMap<>());
+        this.isOfFirstGroup = InitialState.idBase(store) == 0;
+        this.version = version;
+    }
+
+    /** Whether this state keeps marks: only group 1 does, from cluster version 10 on. */
+    boolean areKept() {
+        return isOfFirstGroup && version.now() >= ClusterVersion.WITH_REVISION_MARKS;
     }
 
     /** The mark of a name; 0 if it has none. */
@@ -53,23 +67,44 @@ public final class RevisionMarkTable extends SingleRowTable<SortedMap<String, Lo
     }
 
     /**
-     * The cluster's mark. It leaves out marks above {@link Limits#REVISION_FLOOR_MAX}: a tenant can
+     * The highest mark. It leaves out marks above {@link Limits#REVISION_FLOOR_MAX}: a tenant can
      * load any revision, and must not use up those of the others.
      */
-    public long highest() {
+    long highest() {
         return now().values().stream()
                 .filter(mark -> mark <= Limits.REVISION_FLOOR_MAX)
                 .reduce(0L, Math::max);
     }
 
+    /** The mark of the whole cluster, given group 1's revision; 0 if no marks are kept. */
+    public long ofCluster(long revision) {
+        return areKept() ? Math.max(highest(), revision) : 0;
+    }
+
+    /** The revision to which group 1 must jump before it creates a keyspace of its own, if any. */
+    public OptionalLong jumpFor(String name, long revision) {
+        long mark = of(name);
+        return mark > revision && mark <= Limits.REVISION_FLOOR_MAX
+                ? OptionalLong.of(mark)
+                : OptionalLong.empty();
+    }
+
+    /** Raises the cluster's mark at a failover, because the lost entries may have raised it. */
+    public void beginEpoch(long jump) {
+        if (areKept()) raise(Keyspaces.DEFAULT_NAME, highest() + jump);
+    }
+
     /** Whether the mark of a live group is too near to the group's revision, or below it. */
     public boolean lags(String name, long revision) {
-        return revision <= RECORDED_MAX && revision + MARGIN / 2 > Math.max(MARGIN, of(name));
+        return areKept()
+                && revision <= RECORDED_MAX
+                && revision + MARGIN / 2 > Math.max(MARGIN, of(name));
     }
 
     /** Sets a name's mark ahead of a revision that its group has reached. */
-    public void record(String name, long revision) {
+    public Outcome record(String name, long revision) {
         raise(name, Math.min(revision, RECORDED_MAX) + MARGIN);
+        return new Outcome.Nothing();
     }
 
     /** Raises a name's mark. A lower one changes nothing. */

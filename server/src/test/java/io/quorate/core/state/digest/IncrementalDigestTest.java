@@ -195,7 +195,7 @@ class IncrementalDigestTest {
         var machine = new KeyValueMachine(new MemoryStore());
         apply(machine, put("a", "1"));
         Digest before = machine.digest();
-        assertTrue(machine.beginEpoch(7, Members.NONE));
+        assertTrue(machine.beginEpoch(7, Members.NONE, 0));
         assertNotEquals(before, machine.digest());
         assertEquals(scanned(machine), machine.digest());
     }

@@ -62,7 +62,7 @@ class CorruptionCheckTableTest {
     @Test
     void aNewEpochHasNoReports() {
         assertTrue(compare(ONE, OTHER));
-        assertTrue(machine.beginEpoch(7, Members.NONE));
+        assertTrue(machine.beginEpoch(7, Members.NONE, 0));
         assertEquals(DigestReports.NONE, machine.digestReports());
         machine = new KeyValueMachine(store);
         assertEquals(DigestReports.NONE, machine.digestReports());

@@ -81,7 +81,7 @@ final class DirectoryTableTest {
     @Test
     void theDigestCoversTheDirectoryAndTheRowsOfAFoundedGroup() {
         create("orders");
-        assertTrue(state.beginEpoch(7, Members.NONE));
+        assertTrue(state.beginEpoch(7, Members.NONE, 0));
         KeyspaceLocation home = state.directory().locations().getFirst();
         assertEquals(new Route.InGroup(EngineKind.RAFT, Members.NONE), home.route());
         Store own = new MemoryStore();
@@ -107,7 +107,7 @@ final class DirectoryTableTest {
                         Route.InGroup.placedOn(EngineKind.RAFT, 1, nodes, List.of())
                                 .withLoad(load)
                                 .inEpoch(0)));
-        assertTrue(state.beginEpoch(7, Members.withoutAddresses(nodes, List.of())));
+        assertTrue(state.beginEpoch(7, Members.withoutAddresses(nodes, List.of()), 0));
         Store own = new MemoryStore();
         assertTrue(InitialState.writeIfAbsent(own, state.directory().locations().getFirst(), 1));
 
@@ -129,7 +129,7 @@ final class DirectoryTableTest {
             InitialState.writeIfAbsent(
                     own, new KeyspaceLocation(new GroupId(number), home.keyspace(), ROUTE), 0);
             var group = new KeyValueMachine(own);
-            assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1, Members.NONE));
+            assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1, Members.NONE, 0));
             Bytes grant = CommandCodec.encode(new Command.GrantLease(0, 60_000_000_000L));
             group.apply(List.of(Entry.command(1, group.applied().index() + 1, grant)));
             long lease = group.leases(Owner.ANYONE).getFirst();
@@ -159,7 +159,7 @@ final class DirectoryTableTest {
         assertEquals(
                 "edition 2: a1 FULL, b1 LEAVING, b2 NEW",
                 stored.locations().getFirst().ring().orElseThrow().toString());
-        assertTrue(state.beginEpoch(7, Members.NONE));
+        assertTrue(state.beginEpoch(7, Members.NONE, 0));
         assertEquals(zones, state.directory().zones());
     }
 

@@ -57,7 +57,7 @@ final class LineageTableTest {
     @Test
     void aRestoreBeforeVersion10WritesNoLineageAndTheUpgradeBeginsIt() {
         apply(new Command.RaiseVersion(9));
-        state.beginEpoch(1, MEMBERS);
+        state.beginEpoch(1, MEMBERS, 0);
         assertEquals(List.of(), stored());
         apply(new Command.RaiseVersion(10), new Command.SetHistoryId(7));
         assertEquals(List.of(new History(7, Origin.UPGRADE, state.revision())), stored());
@@ -66,7 +66,7 @@ final class LineageTableTest {
     @Test
     void aRestoreAndAFailoverEachBeginAHistory() {
         apply(new Command.RaiseVersion(ClusterVersion.NEWEST), new Command.SetHistoryId(7));
-        state.beginEpoch(1, MEMBERS);
+        state.beginEpoch(1, MEMBERS, 0);
         apply(new Command.SetHistoryId(8));
         long revision = state.revision();
         var next = new LogId(2, state.applied().index() + 1);
