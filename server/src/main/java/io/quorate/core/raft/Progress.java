@@ -4,6 +4,8 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.LogId;
 
+import java.util.OptionalLong;
+
 /**
  * What a leader knows of one follower (Figure 2, volatile state on leaders): nextIndex, matchIndex,
  * and the messages in flight.
@@ -32,6 +34,9 @@ final class Progress {
     private Mode mode = Mode.PROBE;
     private long nextIndex;
     private long matchIndex;
+
+    /** Since when the follower has rejected the entry at matchIndex, which it had acknowledged. */
+    private OptionalLong deniedSinceNanos = OptionalLong.empty();
 
     /**
      * The message size limit, which doubles with each acknowledgement (slow start). On a slow link,
@@ -245,6 +250,25 @@ final class Progress {
         nextIndex = Math.max(index, matchIndex + 1);
         inflight.clear();
         fetchTicket = NO_TICKET;
+    }
+
+    /** Records that the follower holds the log up to this index now. */
+    void confirmed(long index) {
+        if (index >= matchIndex) deniedSinceNanos = OptionalLong.empty();
+    }
+
+    /**
+     * Records a rejection, and forgets matchIndex if the follower has denied that entry for so
+     * long. A damaged last batch was then cut from its journal. A late rejection does not last.
+     */
+    void rejected(long nowNanos, long rejectedIndex, long timeoutNanos) {
+        if (matchIndex == 0 || rejectedIndex != matchIndex) return;
+        if (deniedSinceNanos.isEmpty()) deniedSinceNanos = OptionalLong.of(nowNanos);
+        if (nowNanos - deniedSinceNanos.getAsLong() < timeoutNanos) return;
+        deniedSinceNanos = OptionalLong.empty();
+        matchIndex = 0;
+        provenCommit = 0;
+        probeFrom(rejectedIndex + 1);
     }
 
     /** Whether a rejection is current. Repeated and late ones must have no effect. */

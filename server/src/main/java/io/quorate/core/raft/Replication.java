@@ -177,6 +177,7 @@ final class Replication {
             noteMalformed(from, "echoes round " + reply.round() + sent);
             return;
         }
+        checkMatch(follower, reply);
         follower.responded(state.nowNanos(), reply.round());
         lease.promised(follower, reply.round(), reply.promiseNanos());
         if (reply.success()) {
@@ -186,6 +187,13 @@ final class Replication {
         } else if (follower.failsLossCheck(reply.rejectedIndex())) {
             follower.lost();
         }
+    }
+
+    /** Notices a follower that has lost entries which it had acknowledged. */
+    private void checkMatch(Progress follower, AppendEntriesReply reply) {
+        long timeoutNanos = state.config.electionTimeoutNanos();
+        if (reply.success()) follower.confirmed(reply.matchIndex());
+        else follower.rejected(state.nowNanos(), reply.rejectedIndex(), timeoutNanos);
     }
 
     /** From now on, reads need no full heartbeat, unless the leader needs one for its lease. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 
-/** What a member knows after a crash, while it hears from nobody. */
+/** What a member knows after a crash, while it hears from nobody or of nothing new. */
 class IsolatedRestartTest {
 
     private static LogId last(PaxosFixture member) {
@@ -49,6 +49,20 @@ class IsolatedRestartTest {
 
         assertEquals(shown, house.at(1).applied);
         assertEquals(shown, house.at(3).applied);
+    }
+
+    /** A damaged last batch is cut as a torn tail, although the member has acknowledged it. */
+    @ParameterizedTest
+    @EnumSource(EngineKind.class)
+    void theLeaderOfAnIdleGroupSendsAgainWhatWasCutFromItsJournal(EngineKind engine) {
+        PaxosCluster house = three(engine);
+        Runnable cut = house.at(3).cutOfLaterBatches();
+        assertTrue(house.writes(house.at(1)));
+        house.until(() -> house.at(3).learned() == house.at(1).learned());
+
+        cut.run();
+
+        house.until(() -> house.at(3).applied.equals(house.at(1).applied));
     }
 
     @ParameterizedTest

@@ -64,7 +64,7 @@ public final class PaxosFixture {
     private final EngineKind kind;
     private final RaftConfig config;
     private final Members first;
-    private final MemoryDisk disk = new MemoryDisk(1);
+    private MemoryDisk disk = new MemoryDisk(1);
     private final List<Effect> waitingForDisk = new ArrayList<>();
     private Journal journal;
     private Engine engine;
@@ -122,6 +122,15 @@ public final class PaxosFixture {
     /** The power fails, and comes back. The state machine is that of the last snapshot. */
     void restart() {
         restartWith(Optional.empty());
+    }
+
+    /** Returns an action that restarts this member without what it has written since this call. */
+    Runnable cutOfLaterBatches() {
+        MemoryDisk earlier = disk.copy(1);
+        return () -> {
+            disk = earlier;
+            restart();
+        };
     }
 
     void restartWith(Optional<JournalHole> hole) {

@@ -112,7 +112,7 @@ class ReplicationTest {
         assertEquals(0, n1.status().commitIndex());
     }
 
-    /** matchIndex never falls, and never passes the leader's own log. */
+    /** No old response lowers matchIndex, and it never passes the leader's own log. */
     @Test
     void anOldAnswerLowersNothingAndAForgedOneIsDropped() {
         var n1 = RaftFixture.leader(2);
