@@ -107,9 +107,6 @@ final class GroupServices {
         var history = new HistoryService(context.writes(), local.firstState()::clusterVersion);
         var surveyor = new ClusterSurveyor(node, channels, failures);
         var checks = new MembershipSafetyChecks(context, group, local, surveyor);
-        var recovery =
-                new RingRecovery(
-                        context, group, surveyor, new GroupRecovery(context, group, local));
         List<ServerServiceDefinition> services = new ArrayList<>();
         Collections.addAll(
                 services,
@@ -119,7 +116,10 @@ final class GroupServices {
                         new KeyspacesService(
                                 context,
                                 placement,
-                                recovery,
+                                group,
+                                surveyor,
+                                new GroupRecovery(context, group, local),
+                                new RingRecovery(context, group),
                                 new PartitionDeletion(context, placement, loop))),
                 ClientsGrpc.bindService(new ClientsService(context.writes())),
                 WatchGrpc.bindService(watches),

@@ -14,6 +14,7 @@ import io.quorate.call.Observers;
 import io.quorate.call.Requests;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
@@ -21,6 +22,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Partition;
 import io.quorate.core.command.Route;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.state.table.LoadProgress;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
@@ -44,6 +46,7 @@ import io.quorate.v1.RequestContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -51,7 +54,10 @@ import java.util.function.Supplier;
 record KeyspacesService(
         GroupContext group,
         KeyspacePlacement placement,
-        RingRecovery recovery,
+        ServedGroup served,
+        ClusterSurveyor surveyor,
+        GroupRecovery groupRecovery,
+        RingRecovery ringRecovery,
         PartitionDeletion partitions)
         implements KeyspacesGrpc.AsyncService {
 
@@ -318,7 +324,32 @@ record KeyspacesService(
     @Override
     public void recover(
             RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> responses) {
-        recovery.recover(request, responses);
+        group.failures().requireFirstGroup();
+        Requests.check(Keyspaces.whyInvalidName(request.getName()));
+        served.requireLeader(group.failures());
+        Runnable survey =
+                () ->
+                        surveyor.survey(
+                                responses, it -> recover(request, it.responders(), responses));
+        group.names().catchUp(responses, survey);
+    }
+
+    private void recover(
+            RecoverKeyspaceRequest request,
+            Set<NodeId> up,
+            StreamObserver<RecoverKeyspaceResponse> responses) {
+        String name = request.getName();
+        Optional<KeyspaceLocation> home = served.state().directory().named(name);
+        if (home.flatMap(KeyspaceLocation::placed).isPresent())
+            groupRecovery.recover(home.get(), request.getAcceptDataLoss(), up, responses);
+        else if (home.flatMap(KeyspaceLocation::ring).isPresent())
+            ringRecovery.recover(home.get(), request.getAcceptDataLoss(), up, responses);
+        else if (served.state().keyspaces().named(name).isEmpty())
+            throw KeyspaceErrors.notFound(name);
+        else
+            throw GrpcErrors.invalid(
+                    "'%s' is no quorum keyspace and is not placed, so it has nothing to recover"
+                            .formatted(name));
     }
 
     /** Resolves the name of a keyspace in this group, or of one that {@code others} finds. */
