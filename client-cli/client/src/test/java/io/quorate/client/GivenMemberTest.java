@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.core.Reason;
+import io.quorate.fake.Behaviour;
 import io.quorate.fake.FakeMember;
 import io.quorate.fake.TcpProxy;
 import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -108,6 +110,26 @@ final class GivenMemberTest extends ClientCases {
             }
             member.start();
             assertEquals("n2", client.statusAsync(member.address()).join().header().node());
+        }
+    }
+
+    @Test
+    void aPromotionOrRecoveryWhoseResponseIsLostIsUnknownAndIsNotRepeated() {
+        FakeMember member = cluster.member(2);
+        var n2 = new Standby.Member("n2", member.address(), Standby.State.UP);
+        Standby standby = client().standby();
+        List<Executable> changes =
+                List.of(
+                        () -> standby.promote("west", n2, Standby.Mode.WHOLE),
+                        () -> standby.recover(List.of("n1"), n2, Standby.Mode.WHOLE, false));
+        for (Executable change : changes) {
+            standby.recover(List.of("n1"), n2, Standby.Mode.DRY_RUN, false);
+            int before = member.requests();
+            member.script(new Behaviour.ServeAndCut());
+
+            assertThrows(OutcomeUnknownException.class, change);
+
+            assertEquals(before + 1, member.requests());
         }
     }
 

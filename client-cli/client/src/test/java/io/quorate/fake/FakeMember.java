@@ -83,6 +83,7 @@ public final class FakeMember {
     }
 
     /** Starts it, at the port it had before if it had one. */
+    @SuppressWarnings("ThreadPriorityCheck")
     public void start() {
         long giveUpNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
         while (true) {
@@ -142,6 +143,7 @@ public final class FakeMember {
                 .addService(new FakeElections(this, cluster))
                 .addService(new FakeWatches(this, cluster))
                 .addService(new FakeSnapshots(this, cluster))
+                .addService(new FakeStandby(this))
                 .build();
     }
 
@@ -163,7 +165,7 @@ public final class FakeMember {
 
     void stop() {
         kill();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     public String id() {
@@ -307,7 +309,7 @@ public final class FakeMember {
             case Behaviour.ServeAndStaySilent() -> effect.take();
             case Behaviour.PageAndCut() -> {
                 response.onNext(effect.take());
-                loop.schedule(this::cut, 50, TimeUnit.MILLISECONDS);
+                var _ = loop.schedule(this::cut, 50, TimeUnit.MILLISECONDS);
             }
         }
     }
@@ -405,7 +407,9 @@ public final class FakeMember {
         private void afterPages(int pages, Runnable next) {
             long pauseMs = pagePause.toMillis();
             if (pauseMs == 0) next.run();
-            else loop.schedule(next, (pages + 1) * pauseMs, TimeUnit.MILLISECONDS);
+            else {
+                var _ = loop.schedule(next, (pages + 1) * pauseMs, TimeUnit.MILLISECONDS);
+            }
         }
 
         @Override

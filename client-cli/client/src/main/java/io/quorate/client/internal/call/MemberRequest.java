@@ -12,6 +12,7 @@ import io.quorate.client.internal.call.Failures.NotSentException;
 import io.quorate.client.internal.call.MemberLinks.Path;
 import io.quorate.client.internal.call.MemberLinks.Target;
 import io.quorate.v1.PromoteSiteRequest;
+import io.quorate.v1.RecoverRequest;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -82,7 +83,8 @@ public final class MemberRequest<Q extends MessageLite, R> extends CallerTask
      * effect, the retry could be refused, and the caller would wrongly be told "not done".
      */
     private boolean isChange() {
-        return request instanceof PromoteSiteRequest promotion && !promotion.getDryRun();
+        return (request instanceof PromoteSiteRequest promotion && !promotion.getDryRun())
+                || (request instanceof RecoverRequest recovery && !recovery.getDryRun());
     }
 
     private static Failure ofChange(Failure why) {
