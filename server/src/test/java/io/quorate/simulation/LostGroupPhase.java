@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * What follows a promotion that has lost placed groups. The directory must record each loss of
- * writes by itself. Then an operator deletes the keyspace, or begins its group again.
+ * What follows a promotion that has lost groups. The directory must record each loss of writes by
+ * itself. Then an operator deletes the keyspace, or begins its group again.
  */
 final class LostGroupPhase {
 
@@ -64,12 +64,12 @@ final class LostGroupPhase {
         Set<GroupId> kept = check.plan().orElseThrow().sources().keySet();
         List<KeyspaceLocation> gone =
                 directory().locations().stream()
-                        .filter(its -> its.placed().isPresent() && !kept.contains(its.group()))
+                        .filter(its -> its.ring().isEmpty() && !kept.contains(its.group()))
                         .toList();
         for (KeyspaceLocation location : gone) {
             GroupId group = location.group();
             world.hit(Situation.PLACED_GROUP_LOST);
-            if (losses.hasLostWrites(group))
+            if (losses.hasLostWrites(group) || location.placed().isEmpty())
                 waiter.until("a record of the loss of " + group, () -> directory().isLost(group));
             if (losses.hasLostWrites(group) && random.nextBoolean())
                 recreate(directory().find(group).orElseThrow());

@@ -34,6 +34,11 @@ public record KeyspaceLoss(
         EMPTIED
     }
 
+    /** A loss of which only the extent is known. */
+    public static KeyspaceLoss of(String keyspace, Extent extent) {
+        return new KeyspaceLoss(keyspace, extent, Optional.empty(), false, 0);
+    }
+
     public void write(RowWriter to) {
         to.text(keyspace).choice(extent).optional(lastRevision, to::varint);
         to.flag(isTorn).varint(discardedChanges);

@@ -1,6 +1,7 @@
 package io.quorate.core.directory;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -9,12 +10,14 @@ import io.quorate.core.placement.PlacementSettings;
 import io.quorate.core.placement.ReplicaSet;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules for placed groups that have lost their data. The directory records such a group with no
- * replicas, so nothing can answer for it until an operator deletes it or begins it again.
+ * The rules for groups that have lost their data. The directory records such a group as placed on
+ * no replicas, so nothing can answer for it until an operator deletes it or begins it again.
  */
 public final class LostGroups {
 
@@ -24,23 +27,55 @@ public final class LostGroups {
     /** More revisions than a load, a restore or a promotion has skipped in any release. */
     private static final long SKIPPED_MAX = 20_000_000_000_000L;
 
+    /** The fewest copies with which a group begins again that was on all members. */
+    private static final int COPIES_MIN = 3;
+
     private LostGroups() {}
 
     /**
-     * Whether a promotion has left a group with replicas that are empty and can never lead. If most
-     * of a group's founders go on and have nothing, the group has never committed a write.
+     * Whether most of a group's founders are among these replicas. If those are empty, the group
+     * has never committed an entry, and may go on. Other empty replicas prove nothing.
+     */
+    public static boolean areMostFounders(KeyspaceLocation location, Collection<NodeId> replicas) {
+        if (!(location.route() instanceof Route.InGroup route)) return false;
+        Set<NodeId> founders = route.founders().voters();
+        return 2 * founders.stream().filter(replicas::contains).count() > founders.size();
+    }
+
+    /**
+     * Whether a promotion has left a placed group with replicas that are empty and can never lead.
      *
      * @param kept the groups for which the promotion has found data
      * @param epoch the epoch that the promotion has begun
      */
     public static boolean isLeftEmpty(KeyspaceLocation location, Set<GroupId> kept, long epoch) {
-        if (!(location.route() instanceof Route.InGroup route)
-                || route.placed().isEmpty()
-                || route.founders().epoch() >= epoch
-                || kept.contains(location.group())) return false;
-        Set<NodeId> founders = route.founders().voters();
-        long left = route.placed().get().holders().stream().filter(founders::contains).count();
-        return 2 * left <= founders.size();
+        return location.route() instanceof Route.InGroup route
+                && route.placed().isPresent()
+                && route.founders().epoch() < epoch
+                && !kept.contains(location.group())
+                && !areMostFounders(location, route.placed().get().holders());
+    }
+
+    /**
+     * The directory in which those groups on all members are lost that a recovery or a promotion
+     * names as lost. A placed group may still go on from founders that have not opened it yet.
+     */
+    public static Directory afterLosses(Directory directory, List<KeyspaceLoss> losses) {
+        Directory next = directory;
+        for (KeyspaceLoss loss : losses) {
+            Optional<KeyspaceLocation> named = directory.named(loss.keyspace());
+            if (loss.extent() == KeyspaceLoss.Extent.LOST
+                    && named.isPresent()
+                    && named.get().route() instanceof Route.InGroup route
+                    && route.placed().isEmpty()) {
+                GroupId group = named.get().group();
+                int voters = route.founders().voters().size();
+                int copies = Math.clamp(voters, COPIES_MIN, ReplicaSet.COPIES_MAX);
+                next = next.with(next.placement().withLossOf(group));
+                next = next.with(group, ReplicaSet.of(copies, Members.NONE).lost());
+            }
+        }
+        return next;
     }
 
     /** The directory in which a placed group is lost; unchanged if the group is lost already. */

@@ -21,6 +21,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.LostGroups;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
@@ -626,8 +627,10 @@ public final class KeyValueMachine {
             case Command.ChangeRing change ->
                     directory.update(it -> it.after(change, members.now()));
             case Command.SetZones set -> directory.update(it -> it.withZones(set.zones()));
-            case Command.RecordLosses(List<KeyspaceLoss> losses) ->
-                    LossLog.record(epoch, losses, digest, batch);
+            case Command.RecordLosses(List<KeyspaceLoss> losses) -> {
+                directory.update(it -> LostGroups.afterLosses(it, losses));
+                yield LossLog.record(epoch, losses, digest, batch);
+            }
             case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
             case Command.ChangePlacement(PlacementChange change) ->
                     directory.changePlacement(change, members.now(), pending.revision());

@@ -97,10 +97,12 @@ final class LossEstimate {
         if (withoutMajority.contains(group))
             return plan.hasDataOf(group) ? Extent.MINORITY : Extent.LOST;
         Extent extent = extentOfLog(group);
-        // A placed group goes on from empty replicas only if it has never had a write.
-        boolean hasReceivedNothing =
-                !plan.hasDataOf(group) && directory.replicasOf(group).isEmpty();
-        return extent != Extent.NONE && hasReceivedNothing ? Extent.LOST : extent;
+        // Only below cluster version 10 may a group that had writes go on from empty replicas.
+        boolean goesOnEmpty =
+                !plan.hasDataOf(group)
+                        && directory.replicasOf(group).isEmpty()
+                        && reports.kept().directory().isEmpty();
+        return extent != Extent.NONE && goesOnEmpty ? Extent.LOST : extent;
     }
 
     /** How much of its end the log that goes on may lack. */

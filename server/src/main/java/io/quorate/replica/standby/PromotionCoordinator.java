@@ -270,9 +270,9 @@ final class PromotionCoordinator {
                 binding().isPresent());
     }
 
-    /** The directory at the end of group 1's best log. */
+    /** The directory at the end of the log of group 1 that goes on. */
     private Directory directory() {
-        return reports().newest().directory().orElse(context.host.directory());
+        return reports().kept().directory().orElse(context.host.directory());
     }
 
     private List<NodeId> silent(Reports reports) {

@@ -3,6 +3,8 @@ package io.quorate.replica.standby;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.LostGroups;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
@@ -34,6 +36,11 @@ record Reports(
     /** The report of the node whose log of the metadata group is best. */
     NodeReport newest() {
         return byNode.get(logs(GroupId.FIRST).best(byNode.keySet()));
+    }
+
+    /** The report of the voter whose log of the metadata group goes on. */
+    NodeReport kept() {
+        return byNode.get(logs(GroupId.FIRST).best(voters()));
     }
 
     GroupLogs logs(GroupId group) {
@@ -76,7 +83,7 @@ record Reports(
         if (byNode.isEmpty() || voters().isEmpty()) return false;
         return lost.isPresent()
                 ? byNode.keySet().containsAll(electorate())
-                : sites().isMajority(site, byNode::containsKey);
+                : sites().isMajority(site, byNode.keySet()::contains);
     }
 
     /** The voters after the promotion: the site's current members that have sent a report. */
@@ -90,14 +97,14 @@ record Reports(
     /** Builds the plan, in which each group continues from the replica with the best log. */
     PromotionPlan plan(long epoch) {
         SortedSet<NodeId> voters = voters();
-        NodeReport first = byNode.get(logs(GroupId.FIRST).best(voters));
+        NodeReport first = kept();
         SortedMap<GroupId, PromotionPlan.Source> sources = new TreeMap<>();
         Collection<GroupId> groups =
                 first.directory()
                         .map(StandbyContext::groupsOf)
                         .orElse(List.copyOf(first.groups().keySet()));
         for (GroupId group : groups) {
-            if (!first.placed().containsKey(group))
+            if (!first.placed().containsKey(group) && !isLostOnAllMembers(group, voters))
                 sources.put(group, source(group, voters, Optional.empty()));
         }
         first.placed()
@@ -107,6 +114,19 @@ record Reports(
                                         .flatMap(left -> source(group, set, left, epoch))
                                         .ifPresent(source -> sources.put(group, source)));
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
+    }
+
+    /** Below cluster version 10 no loss can be recorded, so such a group goes on empty. */
+    private boolean isLostOnAllMembers(GroupId group, SortedSet<NodeId> voters) {
+        return voters.stream().allMatch(voter -> byNode.get(voter).index(group) <= 0)
+                && location(group)
+                        .filter(it -> !LostGroups.areMostFounders(it, voters))
+                        .isPresent();
+    }
+
+    /** A group's entry in the directory that goes on; empty below cluster version 10. */
+    private Optional<KeyspaceLocation> location(GroupId group) {
+        return kept().directory().flatMap(directory -> directory.find(group));
     }
 
     /** The source of a placed group; empty if none of the replicas that are left has its data. */
@@ -135,6 +155,14 @@ record Reports(
      * founders are among them, the group has none, and may go on.
      */
     private boolean areEmptyCopies(GroupId group, ReplicaSet before, List<NodeId> open) {
+        return open.stream().allMatch(its -> byNode.get(its.node()).index(group) == 0)
+                && !location(group)
+                        .map(its -> LostGroups.areMostFounders(its, open))
+                        .orElseGet(() -> seemMostFounders(before, open));
+    }
+
+    /** Reports below cluster version 10 do not name the founders. */
+    private static boolean seemMostFounders(ReplicaSet before, List<NodeId> open) {
         // A switchover gives the votes to replicas that began as learners.
         boolean hasSwitched = before.switchovers() > 0 && !before.learners().isEmpty();
         long founders =
@@ -145,8 +173,7 @@ record Reports(
                                                 && its.replicaNumber() == 0
                                                 && before.voters().contains(its))
                         .count();
-        return 2 * founders <= Math.max(before.copies(), before.voters().size())
-                && open.stream().allMatch(its -> byNode.get(its.node()).index(group) == 0);
+        return 2 * founders > Math.max(before.copies(), before.voters().size());
     }
 
     /**

@@ -12,9 +12,12 @@ import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Decision;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Route;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 
@@ -135,6 +138,26 @@ class PromotionEpochTest {
         assertInstanceOf(
                 Decision.Abort.class,
                 first.state.txns().coordinated().iterator().next().decision().orElseThrow());
+    }
+
+    @Test
+    void aGroupOnAllMembersThatARecordNamesAsLostHasNoReplicas() {
+        var route = new Route.InGroup(EngineKind.RAFT, BOTH);
+        first.apply(new Command.CreateRoutedKeyspace(UsersFixture.create("gone"), route));
+        first.apply(new Command.CreateRoutedKeyspace(UsersFixture.create("kept"), route));
+        promote(first, 1);
+
+        first.apply(
+                new Command.RecordLosses(
+                        List.of(
+                                KeyspaceLoss.of("gone", KeyspaceLoss.Extent.LOST),
+                                KeyspaceLoss.of("kept", KeyspaceLoss.Extent.LAG))));
+
+        KeyspaceLocation gone = first.state.directory().named("gone").orElseThrow();
+        assertTrue(gone.isLost());
+        assertEquals(Optional.empty(), gone.replicaOn(WEST));
+        assertEquals(1, first.state.directory().placement().lossesOf(gone.group()));
+        assertEquals(route, first.state.directory().named("kept").orElseThrow().route());
     }
 
     @Test

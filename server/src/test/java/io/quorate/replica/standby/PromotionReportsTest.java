@@ -11,6 +11,8 @@ import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.command.Usage;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.LostGroups;
+import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -36,6 +38,8 @@ final class PromotionReportsTest {
     private static final NodeId W1 = new NodeId("w1");
     private static final NodeId W2 = new NodeId("w2");
     private static final NodeId W3 = new NodeId("w3");
+    private static final Members MEMBERS =
+            Members.withoutAddresses(List.of(E1), List.of(W1, W2, W3));
     private static final Sites SITES =
             new Sites(
                     1,
@@ -50,12 +54,11 @@ final class PromotionReportsTest {
         var set = ReplicaSet.of(3, Members.withoutAddresses(List.of(E1), List.of(learners)));
         var cuts = new TreeMap<>(Map.of(GroupId.FIRST, cut(first)));
         if (set.replicaOn(node).isPresent()) cuts.put(GROUP, cut(placed));
-        Members members = Members.withoutAddresses(List.of(E1), List.of(W1, W2, W3));
         byNode.put(
                 node,
                 new NodeReport(
                         SITES,
-                        members,
+                        MEMBERS,
                         cuts,
                         new TreeMap<>(),
                         new TreeMap<>(Map.of(GROUP, set)),
@@ -111,18 +114,84 @@ final class PromotionReportsTest {
     }
 
     @Test
-    void aGroupOnAllMembersIsNamedAsLostIfTheSiteHasReceivedNothingOfIt() {
-        assertEquals(KeyspaceLoss.Extent.LOST, lossOfGroupOnAllMembers(0));
-        assertEquals(KeyspaceLoss.Extent.LAG, lossOfGroupOnAllMembers(5));
+    void aGroupOnAllMembersIsLostIfTheSiteHasReceivedNothingOfIt() {
+        var route = new Route.InGroup(EngineKind.RAFT, MEMBERS);
+        reportWithDirectory(route, 0, W1, W2);
+        assertEquals(Set.of(GroupId.FIRST), promotion().plan(1).sources().keySet());
+        assertEquals(KeyspaceLoss.Extent.LOST, extent(directoryWith(route)));
+
+        reportWithDirectory(route, 5, W2);
+        assertEquals(W2, promotion().plan(1).sources().get(GROUP).replica());
+        assertEquals(KeyspaceLoss.Extent.LAG, extent(directoryWith(route)));
     }
 
-    private KeyspaceLoss.Extent lossOfGroupOnAllMembers(long index) {
-        Members members = Members.withoutAddresses(List.of(E1), List.of(W1, W2, W3));
-        var cuts = new TreeMap<>(Map.of(GroupId.FIRST, cut(9), GROUP, cut(index)));
+    @Test
+    void anEmptyGroupOnAllMembersGoesOnIfMostOfItsFoundersDo() {
+        Members founders = Members.withoutAddresses(List.of(W1, W2, W3), List.of());
+        var route = new Route.InGroup(EngineKind.RAFT, founders);
+        reportWithDirectory(route, 0, W1, W2);
+
+        assertEquals(0, promotion().plan(1).sources().get(GROUP).index());
+        assertEquals(KeyspaceLoss.Extent.LAG, extent(directoryWith(route)));
+    }
+
+    @Test
+    void belowVersion10AnEmptyGroupOnAllMembersIsOnlyNamedAsLost() {
+        var cuts = new TreeMap<>(Map.of(GroupId.FIRST, cut(9), GROUP, cut(0)));
         var report =
                 new NodeReport(
-                        SITES, members, cuts, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+                        SITES, MEMBERS, cuts, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         byNode.putAll(Map.of(W1, report, W2, report));
+
+        assertTrue(promotion().plan(1).sources().containsKey(GROUP));
+        assertEquals(
+                KeyspaceLoss.Extent.LOST,
+                extent(directoryWith(new Route.InGroup(EngineKind.RAFT, MEMBERS))));
+    }
+
+    /** The founders were numbered by {@code keyspace recover}, or are fewer than the copies. */
+    @Test
+    void anEmptyPlacedGroupEitherGoesOnOrIsRecordedAsLost() {
+        assertGoesOn(true, W1.replica(7), W2.replica(8), W3.replica(9));
+        assertGoesOn(true, W1);
+        assertGoesOn(false, W1.replica(7), W3.replica(8), E1.replica(9));
+    }
+
+    private void assertGoesOn(boolean expected, NodeId... founders) {
+        var route = Route.InGroup.placedOn(EngineKind.RAFT, 3, List.of(founders), List.of());
+        reportWithDirectory(route, 0, W1, W2);
+        PromotionPlan plan = promotion().plan(1);
+        Directory promoted = PlacementRules.promoted(directoryWith(route), plan.members(), 1);
+
+        assertEquals(expected, plan.sources().containsKey(GROUP));
+        assertEquals(
+                !expected,
+                LostGroups.isLeftEmpty(
+                        promoted.find(GROUP).orElseThrow(), plan.sources().keySet(), 1));
+    }
+
+    /** Reports of cluster version 10, in which a group with this route ends at this index. */
+    private void reportWithDirectory(Route route, long index, NodeId... nodes) {
+        Directory directory = directoryWith(route);
+        for (NodeId node : nodes) {
+            var cuts = new TreeMap<>(Map.of(GroupId.FIRST, cut(9)));
+            if (directory.find(GROUP).orElseThrow().replicaOn(node).isPresent())
+                cuts.put(GROUP, cut(index));
+            byNode.put(
+                    node,
+                    new NodeReport(
+                            SITES,
+                            MEMBERS,
+                            cuts,
+                            new TreeMap<>(),
+                            directory.replicaSets(),
+                            new TreeMap<>(),
+                            new TreeMap<>(),
+                            Optional.of(directory)));
+        }
+    }
+
+    private static Directory directoryWith(Route route) {
         var keyspace =
                 new Keyspace(
                         2,
@@ -132,8 +201,10 @@ final class PromotionReportsTest {
                         KeyspaceLimits.NONE,
                         Usage.NONE,
                         Keyspace.Stage.LIVE);
-        Directory directory =
-                Directory.EMPTY.with(keyspace, new Route.InGroup(EngineKind.RAFT, members));
+        return Directory.EMPTY.with(keyspace, route);
+    }
+
+    private KeyspaceLoss.Extent extent(Directory directory) {
         var estimate =
                 new LossEstimate(promotion(), promotion().plan(1), directory, new TreeMap<>());
         return estimate.losses().getLast().extent();

@@ -57,10 +57,14 @@ final class KeptWritesCheck {
                 .ifPresent(its -> versions.putIfAbsent(host.id(), its.state().clusterVersion()));
     }
 
+    /** Whether all nodes of a plan had applied the version that keeps tails and records losses. */
+    boolean isOfVersion10(PromotionPlan plan) {
+        return plan.members().ids().stream()
+                .allMatch(id -> versions.getOrDefault(id, 0) >= ClusterVersion.WITH_SAFE_RECOVERY);
+    }
+
     void chosen(PromotionPlan plan) {
-        if (plan.members().ids().stream()
-                .anyMatch(id -> versions.getOrDefault(id, 0) < ClusterVersion.WITH_SAFE_RECOVERY))
-            return;
+        if (!isOfVersion10(plan)) return;
         for (SimulatedGroup group : groups.locations()) check(plan, group);
         check(plan, groups.first());
     }

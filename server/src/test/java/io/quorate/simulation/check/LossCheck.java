@@ -19,15 +19,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks that lost is never empty. A placed group that had writes, and of whose log a promotion
- * keeps nothing, applies no new entry unless an operator has begun it again. It then gives no
- * revision twice. The other groups all commit a transaction that it has left open, or none does.
+ * Checks that lost is never empty. A group that had writes, and of whose log a promotion keeps
+ * nothing, applies no new entry unless an operator has begun it again. It then gives no revision
+ * twice. The other groups all commit a transaction that it has left open, or none does.
  */
 public final class LossCheck {
 
     private final SimulatedGroups groups;
 
-    /** The placed groups that had writes, and of which the plan keeps nothing. */
+    /** The groups that had writes, and of which the plan keeps nothing. */
     private final Set<GroupId> lost = new TreeSet<>();
 
     /** For each group that an operator begins again, the last replica number before that. */
@@ -40,13 +40,14 @@ public final class LossCheck {
         this.groups = groups;
     }
 
-    void chosen(PromotionPlan plan) {
+    /** Unless the plan can record losses, a group on all members may go on empty. */
+    void chosen(PromotionPlan plan, boolean recordsLosses) {
         for (SimulatedGroup group : groups.locations()) {
             CommittedHistory old = group.world().history();
             boolean isPlaced =
                     !plan.sources().containsKey(group.id())
                             || plan.sources().get(group.id()).placed().isPresent();
-            if (isPlaced
+            if ((isPlaced || recordsLosses)
                     && !plan.hasDataOf(group.id())
                     && old.revisionAt(old.applied()) > old.revisionAt(0)) lost.add(group.id());
         }

@@ -117,7 +117,7 @@ public final class PromotionCheck {
 
     private void chosen(PromotionPlan first) {
         plan = Optional.of(first);
-        losses.chosen(first);
+        losses.chosen(first, kept.isOfVersion10(first));
         kept.chosen(first);
         first.sources()
                 .forEach(
