@@ -45,13 +45,18 @@ public final class Main {
     private static void makeSoleSurvivor(KvdConfig config) {
         Logging.start(config.operation().logLevel());
         try {
-            String result = SoleSurvivor.recover(config);
+            String result = SoleSurvivor.recover(config, Main::printNow);
             Logging.flush();
             System.out.println(result);
             System.exit(ExitCode.DONE.code());
         } catch (StartupException why) {
             cannotStart(why);
         }
+    }
+
+    private static void printNow(String line) {
+        Logging.print(line);
+        Logging.flush();
     }
 
     private static void extract(KvdCommandLine.Action.ExtractKeyspace wanted) {

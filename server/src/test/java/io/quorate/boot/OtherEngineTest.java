@@ -96,7 +96,7 @@ final class OtherEngineTest {
                         StartupException.class,
                         () -> NodeStorage.open(member(given), StoreListener.NONE));
         assertTrue(refused.getMessage().contains("made with --engine " + made), refused::toString);
-        assertThrows(StartupException.class, () -> SoleSurvivor.recover(member(given)));
+        assertThrows(StartupException.class, () -> SoleSurvivor.recover(member(given), _ -> {}));
         assertEquals(before, files());
     }
 
@@ -135,7 +135,7 @@ final class OtherEngineTest {
     void aSoleSurvivorUnderPaxosHasLearnedItsSlotsUpToTheFirstGap() throws Exception {
         accept("paxos", 1, 2, 4, 5);
         KvdConfig config = member("paxos");
-        String said = SoleSurvivor.recover(config);
+        String said = SoleSurvivor.recover(config, _ -> {});
         assertTrue(said.contains("up to entry 2 "), said);
 
         NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);

@@ -11,10 +11,10 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
-import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.LostGroups;
 import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
@@ -29,16 +29,18 @@ import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.standby.PromotionState;
-import io.quorate.replica.standby.StandbyStatus;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Recovers from the loss of a quorum by making the surviving node the only member, like etcd's
@@ -49,7 +51,8 @@ import java.util.stream.Stream;
  * disks are lost for good.
  *
  * <p>If the journal has a hole, each group goes on from its store and its log before the hole. A
- * new epoch then begins even if the node was the only member.
+ * new epoch then begins even if the node was the only member. So it does for a group of which the
+ * node has nothing: group 1 records that group as lost, and its empty replica gets no vote.
  */
 public final class SoleSurvivor {
 
@@ -66,8 +69,11 @@ public final class SoleSurvivor {
     /**
      * Makes the node, which must be down, the only member. Returns one line for the operator.
      * Throws, and changes nothing, if the node runs or has no usable data.
+     *
+     * @param announce gets the lines that say what is given up, before anything changes
      */
-    public static String recover(KvdConfig given) throws StartupException {
+    public static String recover(KvdConfig given, Consumer<String> announce)
+            throws StartupException {
         if (given.cluster().restoreFrom().isPresent()) {
             throw new StartupException("--sole-survivor and --restore-from exclude each other");
         }
@@ -76,7 +82,7 @@ public final class SoleSurvivor {
         KvdConfig config = ClusterIdResolver.resolve(given);
         NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
         try {
-            return recover(config, storage);
+            return recover(config, storage, announce);
         } catch (IOException | JournalCorruptException failed) {
             throw new StartupException(
                     "cannot use the data directory: " + StartupException.describe(failed), failed);
@@ -90,7 +96,7 @@ public final class SoleSurvivor {
     }
 
     /** Runs the recovery. Idempotent: skips groups already reduced to this one member. */
-    private static String recover(KvdConfig config, NodeStorage storage)
+    private static String recover(KvdConfig config, NodeStorage storage, Consumer<String> announce)
             throws IOException, JournalCorruptException, StartupException {
         NodeId self = config.id();
         checkRecoverable(storage);
@@ -99,6 +105,10 @@ public final class SoleSurvivor {
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
         List<String> damaged = new ArrayList<>();
+        SortedSet<GroupId> lost = new TreeSet<>();
+        SortedMap<GroupId, Long> lastEntries = new TreeMap<>();
+        lastEntries.put(GroupId.FIRST, last(first.found).index());
+        boolean recordsLosses = version(storage, first) >= ClusterVersion.WITH_SAFE_RECOVERY;
         var opener =
                 new GroupStorage.Opener(
                         config, storage.budgets(), StoreListener.NONE, storage.log());
@@ -112,15 +122,31 @@ public final class SoleSurvivor {
                 continue;
             }
             var log = new GroupLog(replica.log(), route.engine(), opened.recovered());
+            if (isLost(replica, log)) lost.add(location.group());
+            if (isLost(replica, log) && recordsLosses) continue;
+            lastEntries.put(location.group(), last(log.found).index());
             if (!members(log.found).voters().contains(replica.id()))
                 notJoined.add(location.keyspace().name());
             logs.add(log);
         }
-        Members alone =
-                soleMember(self, first, storage.first().state().epoch(), storage.promotion());
-        boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
-        List<Bytes> record = beginsEpoch ? recordOfLosses(storage, first) : List.of();
-        List<GroupAppend> appends = records(logs, alone, record);
+        Members before = members(first.found);
+        long stateEpoch = storage.first().state().epoch();
+        Members alone = soleMember(self, first, stateEpoch, storage.promotion());
+        Directory directory = storage.roster().directory();
+        List<GroupId> affected =
+                alone.epoch() > before.epoch()
+                        ? SurvivorLosses.allOf(directory)
+                        : List.copyOf(endsWithLosses(first) ? Set.of() : lost);
+        if (recordsLosses && !affected.isEmpty() && alone.epoch() == before.epoch())
+            alone = alone.inEpoch(1 + Math.max(stateEpoch, before.epoch()));
+        boolean beginsEpoch = alone.epoch() > before.epoch();
+
+        var losses = new SurvivorLosses(self, directory, lastEntries, lost, affected);
+        if (!affected.isEmpty()) announce.accept(headline(self, before));
+        losses.lines().forEach(line -> announce.accept("  " + line));
+        List<Command> record = beginsEpoch && recordsLosses ? losses.commands() : List.of();
+        List<GroupAppend> appends =
+                records(logs, alone, record.stream().map(CommandCodec::encode).toList());
         // If this recovery begins a new epoch, make older releases refuse the data directory. They
         // would mistake the new epoch for the promotion of a standby site, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
@@ -151,6 +177,30 @@ public final class SoleSurvivor {
                         self, groups, last.index(), last.term(), lacking + stopped, alone.epoch());
     }
 
+    /** Whether a replica is empty, although its group may have had writes. */
+    private static boolean isLost(Roster.Assignment replica, GroupLog log) {
+        return last(log.found).index() == 0
+                && (log.found.hole().isPresent()
+                        || !LostGroups.areMostFounders(replica.location(), List.of(replica.id())));
+    }
+
+    /** Whether the command has run before, and the node has not been started since. */
+    private static boolean endsWithLosses(GroupLog first) {
+        List<Entry> tail = tail(first.found);
+        return !tail.isEmpty()
+                && tail.getLast().kind() == Entry.Kind.COMMAND
+                && CommandCodec.decode(tail.getLast().payload()) instanceof Command.RecordLosses;
+    }
+
+    private static String headline(NodeId self, Members before) {
+        SortedSet<NodeId> others = new TreeSet<>(before.ids());
+        others.remove(self);
+        return others.isEmpty()
+                ? self + " gives up:"
+                : "%s removes %s, whose disks may hold more, and gives up:"
+                        .formatted(self, NodeId.join(others));
+    }
+
     private static String describeLoss(
             NodeId self, NodeStorage storage, List<GroupLog> logs, Members alone) {
         List<String> kept =
@@ -173,8 +223,8 @@ public final class SoleSurvivor {
                         alone.epoch());
     }
 
-    /** The command that records what the recovery gives up; none below cluster version 10. */
-    private static List<Bytes> recordOfLosses(NodeStorage storage, GroupLog first) {
+    /** The cluster version, as far as group 1's log is known to be committed. */
+    private static int version(NodeStorage storage, GroupLog first) {
         int version = storage.first().state().clusterVersion();
         for (Entry entry : tail(first.found)) {
             if (entry.kind() == Entry.Kind.COMMAND
@@ -182,23 +232,7 @@ public final class SoleSurvivor {
                     && CommandCodec.decode(entry.payload()) instanceof Command.RaiseVersion raise)
                 version = Math.max(version, raise.version());
         }
-        if (version < ClusterVersion.WITH_SAFE_RECOVERY) return List.of();
-        Directory directory = storage.roster().directory();
-        List<KeyspaceLoss> losses =
-                Stream.concat(
-                                Stream.of(GroupId.FIRST),
-                                directory.locations().stream().map(KeyspaceLocation::group))
-                        .map(group -> StandbyStatus.keyspaceOf(directory, group))
-                        .map(
-                                name ->
-                                        new KeyspaceLoss(
-                                                name,
-                                                KeyspaceLoss.Extent.MINORITY,
-                                                Optional.empty(),
-                                                false,
-                                                0))
-                        .toList();
-        return List.of(CommandCodec.encode(new Command.RecordLosses(losses)));
+        return version;
     }
 
     /**
@@ -334,8 +368,11 @@ public final class SoleSurvivor {
                             + " its disk");
         }
         Directory directory = storage.roster().directory();
-        boolean isAloneWithHole = found.hole().isPresent() && members(found).ids().size() == 1;
-        if (!isAloneWithHole
+        // The only member may have a hole, or a group that an earlier run has recorded as lost.
+        boolean needsNoOthers =
+                members(found).ids().size() == 1
+                        && (found.hole().isPresent() || directory.replicaSets().isEmpty());
+        if (!needsNoOthers
                 && (directory.hasPlacedGroups()
                         || (directory.usesPlacement() && !directory.rings().isEmpty()))) {
             throw new StartupException(

@@ -1,5 +1,8 @@
 package io.quorate.boot.storage;
 
+import static io.quorate.core.command.KeyspaceLoss.Extent.LOST;
+import static io.quorate.core.command.KeyspaceLoss.Extent.MINORITY;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,10 +17,16 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.command.Usage;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -25,6 +34,7 @@ import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.node.DataDirStatus;
 
@@ -40,6 +50,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A starting node checks that its journal and store exist and are its own. */
@@ -47,6 +59,7 @@ final class NodeStorageTest {
 
     private static final String MEMBERS = "n1=127.0.0.1:7201,n2=127.0.0.1:7202,n3=127.0.0.1:7203";
     private static final NodeId N2 = new NodeId("n2");
+    private static final GroupId ORDERS = new GroupId(2);
     private static final NodeId N4 = new NodeId("n4");
     private static final Map<NodeId, String> ADDRESSES =
             Map.of(
@@ -97,6 +110,10 @@ final class NodeStorageTest {
                                                 new JournalRecord.Promised(
                                                         new HardState(4, Optional.of(N2))),
                                                 new JournalRecord.Written(entries)))));
+    }
+
+    private String survive() throws StartupException {
+        return SoleSurvivor.recover(config("n1"), _ -> {});
     }
 
     private void assertRefused(String node, String why) {
@@ -158,7 +175,7 @@ final class NodeStorageTest {
     @Test
     void theSoleSurvivorOfAClusterGoesOnWithItsWholeLog() throws Exception {
         start("n1", NodeStorageTest::takePart);
-        String said = SoleSurvivor.recover(config("n1"));
+        String said = survive();
         assertTrue(said.contains("up to entry 3 of term 4"), said);
         start(
                 "n1",
@@ -171,7 +188,96 @@ final class NodeStorageTest {
                     assertTrue(members.isRemoved(N2), "" + members);
                     assertEquals(5, storage.first().recovered().hardState().round());
                 });
-        assertEquals("n1 is already the only member", SoleSurvivor.recover(config("n1")));
+        assertEquals("n1 is already the only member", survive());
+    }
+
+    @Test
+    void aSoleSurvivorFirstSaysWhatItGivesUpAndRecordsAnEmptyGroupAsLost() throws Exception {
+        start("n1", NodeStorageTest::createOrders);
+        Consumer<String> interrupt =
+                _ -> {
+                    throw new CancellationException();
+                };
+        assertThrows(
+                CancellationException.class, () -> SoleSurvivor.recover(config("n1"), interrupt));
+
+        List<String> said = new ArrayList<>();
+        SoleSurvivor.recover(config("n1"), said::add);
+
+        assertEquals(
+                List.of(
+                        "n1 removes n2, n3, whose disks may hold more, and gives up:",
+                        "  default, and the other keyspaces of group 1: the writes after entry 2",
+                        "  orders: all keys, because n1 has no copy of them. Restore it, or see"
+                                + " 'kvctl keyspace recover'"),
+                said);
+        assertEquals("n1 is already the only member", survive());
+        start(
+                "n1",
+                storage -> {
+                    KeyValueMachine state = applyTail(storage);
+                    assertTrue(state.directory().isLost(ORDERS));
+                    assertEquals(
+                            Map.of(
+                                    1L,
+                                    List.of(
+                                            KeyspaceLoss.of("default", MINORITY),
+                                            KeyspaceLoss.of("orders", LOST))),
+                            state.losses());
+                });
+    }
+
+    /** The node opens the group only when it has started alone, and applied its creation. */
+    @Test
+    void aSecondRunRecordsAGroupAsLostThatTheFirstDidNotKnow() throws Exception {
+        Path roster = directory.resolve("n1").resolve(RosterFile.FILE);
+        start("n1", NodeStorageTest::createOrders);
+        Files.move(roster, directory.resolve("later"));
+        survive();
+        Files.move(directory.resolve("later"), roster);
+        start("n1", storage -> append(storage, Entry.noOp(6, 5)));
+
+        survive();
+
+        start(
+                "n1",
+                storage -> {
+                    KeyValueMachine state = applyTail(storage);
+                    assertTrue(state.directory().isLost(ORDERS));
+                    assertEquals(List.of(KeyspaceLoss.of("orders", LOST)), state.losses().get(2L));
+                });
+    }
+
+    /** Group 1 has created a group on all members, of which this node has received nothing. */
+    private static void createOrders(NodeStorage storage) throws IOException {
+        Members founders = storage.first().recovered().members();
+        var create =
+                new Command.CreateRoutedKeyspace(
+                        new Command.CreateKeyspace(
+                                "orders", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE),
+                        new Route.InGroup(EngineKind.RAFT, founders));
+        var raise = new Command.RaiseVersion(ClusterVersion.NEWEST);
+        List<Entry> entries =
+                List.of(
+                        Entry.command(4, 1, CommandCodec.encode(raise)),
+                        Entry.command(4, 2, CommandCodec.encode(create)));
+        for (Entry entry : entries) append(storage, entry);
+        KeyValueMachine state = storage.first().state();
+        assertTrue(state.apply(entries).isPresent());
+        assertTrue(storage.first().directories().flush());
+        new RosterFile(state.directory(), 0).write(storage.directory().path());
+    }
+
+    private static void append(NodeStorage storage, Entry entry) throws IOException {
+        var written = new JournalRecord.Written(List.of(entry));
+        storage.journal().write(List.of(new GroupAppend(GroupId.FIRST, List.of(written))));
+    }
+
+    private static KeyValueMachine applyTail(NodeStorage storage) {
+        KeyValueMachine state = storage.first().state();
+        for (Entry entry : storage.first().recovered().tail())
+            assertTrue(state.apply(List.of(entry)).isPresent());
+        return state;
     }
 
     /** The power failed when a snapshot was durable, and the term that came with it was not. */
@@ -185,7 +291,7 @@ final class NodeStorageTest {
                     assertTrue(storage.first().state().apply(entries).isPresent());
                     assertTrue(storage.first().directories().flush());
                 });
-        SoleSurvivor.recover(config("n1"));
+        survive();
         start(
                 "n1",
                 storage -> assertEquals(10, storage.first().recovered().tail().getLast().term()));
@@ -196,7 +302,7 @@ final class NodeStorageTest {
     void aSoleSurvivorKnowsWhoWasRemovedHoweverMuchWasWrittenSince() throws Exception {
         start("n1", NodeStorageTest::takePart);
         start("n1", NodeStorageTest::removeN2AndWriteMuch);
-        SoleSurvivor.recover(config("n1"));
+        survive();
         start(
                 "n1",
                 storage -> {
@@ -255,8 +361,7 @@ final class NodeStorageTest {
 
     @Test
     void aNodeWithoutDataCannotBeTheSoleSurvivor() {
-        var refused =
-                assertThrows(StartupException.class, () -> SoleSurvivor.recover(config("n1")));
+        var refused = assertThrows(StartupException.class, () -> survive());
         assertTrue(refused.getMessage().contains("there is no data in"), refused.getMessage());
         assertFalse(Files.exists(directory.resolve("n1")), "nothing has changed");
     }

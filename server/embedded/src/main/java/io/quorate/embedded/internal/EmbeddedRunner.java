@@ -78,7 +78,7 @@ final class EmbeddedRunner extends NodeRunner {
 
     private int makeSoleSurvivor(KvdConfig config) {
         try {
-            return exit(SoleSurvivor.recover(config), ExitCode.DONE);
+            return exit(SoleSurvivor.recover(config, this::print), ExitCode.DONE);
         } catch (StartupException refused) {
             return failed(refused);
         }
@@ -89,9 +89,13 @@ final class EmbeddedRunner extends NodeRunner {
     }
 
     private int exit(String output, ExitCode code) {
+        print(output);
+        return code.code();
+    }
+
+    private void print(String output) {
         try {
             Files.writeString(log, output + "\n", CREATE, APPEND);
-            return code.code();
         } catch (IOException cannotWrite) {
             throw new UncheckedIOException(cannotWrite);
         }
