@@ -3,6 +3,7 @@ package io.quorate.replica.node;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.replica.placement.PlacementHost;
 import io.quorate.replica.txn.TxnPeers;
 import io.quorate.replica.txn.TxnUpdate;
@@ -50,7 +51,17 @@ record GroupLocator(
                                                         .view()
                                                         .members()
                                                         .voters())));
-        return nodes.stream().distinct().filter(node -> !node.equals(self)).toList();
+        nodes.removeIf(node -> node.equals(self) || mayBeLeftBehind(node));
+        return nodes.stream().distinct().toList();
+    }
+
+    /**
+     * After a recovery or a promotion, the directory still names the old nodes for a while. One
+     * that still runs would take the steps and views of the new history for those of its own.
+     */
+    private boolean mayBeLeftBehind(NodeId node) {
+        Members cluster = reconciler.first().engine.view().members();
+        return cluster.epoch() > 0 && cluster.find(node).isEmpty();
     }
 
     @Override

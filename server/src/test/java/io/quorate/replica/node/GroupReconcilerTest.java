@@ -293,6 +293,22 @@ final class GroupReconcilerTest {
         assertEquals(List.of(1L), stored);
     }
 
+    /** The directory names n3 until the loss of its group is recorded, and n3 may still run. */
+    @Test
+    void noStepOfATransactionGoesToANodeThatARecoveryLeftBehind() {
+        var keyspace =
+                new Command.CreateKeyspace(
+                        "a", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        var route = Route.InGroup.placedOn(EngineKind.RAFT, 2, List.of(N2, N3), List.of());
+        first.apply(CommandCodec.encode(new Command.CreateRoutedKeyspace(keyspace, route)));
+        var locator = new GroupLocator(N1, reconciler, Map.of(), new IdleHost());
+        assertEquals(List.of(N2, N3), locator.nodes(home("a").group()));
+
+        first.members = MEMBERS.promoted(List.of(N1, N2), 1);
+
+        assertEquals(List.of(N2), locator.nodes(home("a").group()));
+    }
+
     @Test
     void aStoredRemovalEndsWhenARecoveryKeepsTheNode() {
         RemovalGuard guard = removalGuard(OptionalLong.of(0), new ArrayList<>());
