@@ -91,7 +91,7 @@ final class PromotionAcceptor {
                     vote(nowNanos, accept.vote().ballot(), state.accept(accept.vote()));
         }
         inspectedNanos = nowNanos;
-        if (!tails.advance()) return Optional.empty();
+        if (!tails.advance() || !reachesItsDirectory()) return Optional.empty();
         if (request instanceof StandbyMessage.Freeze && state.vote().isEmpty())
             set(state.withCopied(tails.copied()));
         if (!state.equals(stored)) return Optional.empty();
@@ -149,14 +149,21 @@ final class PromotionAcceptor {
 
     /**
      * Whether this node can take part in a site promotion. The node must host all its groups,
-     * without corruption or lost entries. It must also have replayed the metadata group's log up to
-     * the newest version of the keyspace directory that it has seen.
+     * without corruption or lost entries.
      */
     private boolean isEligible() {
-        Directory directory = context.first().state().directory();
-        return directory.version() == context.host.directory().version()
-                && new Roster(directory, context.self).replicas().stream().allMatch(this::holds)
+        var roster = new Roster(context.host.directory(), context.self);
+        return roster.replicas().stream().allMatch(this::holds)
                 && context.allGroups(group -> group.replica().isIntact());
+    }
+
+    /**
+     * Whether group 1 would go on from the newest directory that this node has seen, or from a
+     * later one. The tail counts, because the repair of a journal may lower its commit index.
+     */
+    private boolean reachesItsDirectory() {
+        return stateAtTheEnd(GroupId.FIRST).directory().version()
+                >= context.host.directory().version();
     }
 
     private boolean holds(Roster.Assignment replica) {
@@ -172,12 +179,13 @@ final class PromotionAcceptor {
 
     private NodeReport report(long nowNanos) {
         KeyValueMachine first = context.first().state();
+        Directory directory = context.host.directory();
         SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
         SortedMap<GroupId, Long> revisions = new TreeMap<>();
-        SortedMap<GroupId, ReplicaSet> placed = first.directory().replicaSets();
+        SortedMap<GroupId, ReplicaSet> placed = directory.replicaSets();
         SortedMap<GroupId, List<NodeId>> removed = new TreeMap<>();
         SortedMap<GroupId, TailSummary> summaries = new TreeMap<>();
-        for (GroupId group : StandbyContext.groupsOf(first.directory())) {
+        for (GroupId group : StandbyContext.groupsOf(directory)) {
             if (placed.containsKey(group) && placed.get(group).replicaOn(context.self).isEmpty())
                 continue;
             KeyValueMachine its = stateAtTheEnd(group);
@@ -196,7 +204,7 @@ final class PromotionAcceptor {
         }
         KeyValueMachine last = stateAtTheEnd(GroupId.FIRST);
         return new NodeReport(
-                first.directory().sites(),
+                directory.sites(),
                 last.members().orElse(context.members()),
                 cuts,
                 revisions,

@@ -56,7 +56,7 @@ record Reports(
         if (last.isPresent()) return last.get().sites();
         return Collections.max(
                         byNode.values(),
-                        Comparator.comparingLong(its -> its.applied(GroupId.FIRST)))
+                        Comparator.comparingLong((NodeReport its) -> its.sites().version()).thenComparingLong(its -> its.applied(GroupId.FIRST)))
                 .sites();
     }
 

@@ -2,6 +2,7 @@ package io.quorate.replica.standby;
 
 import static io.quorate.replica.standby.StandbyNode.E1;
 import static io.quorate.replica.standby.StandbyNode.MEMBERS;
+import static io.quorate.replica.standby.StandbyNode.SITES;
 import static io.quorate.replica.standby.StandbyNode.W1;
 import static io.quorate.replica.standby.StandbyNode.W2;
 import static io.quorate.replica.standby.StandbyNode.W3;
@@ -21,6 +22,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogTail;
 import io.quorate.core.engine.LogTail.Accepted;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
 
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +126,21 @@ class PromotionTailsTest {
         w2.tail = raft(put(3, 4), put(3, 5));
 
         assertKeeps(W1, 4, 1);
+    }
+
+    /** The repair of w3's journal has brought back its entries, but not its commit index. */
+    @Test
+    void aNodeTakesPartIfItsTailReachesTheDirectoryThatItHasFollowed() {
+        var sites = new Sites(2, SITES.byNode(), 0, SITES.firstEpoch());
+        Entry change = Entry.command(1, 4, CommandCodec.encode(new Command.SetSites(sites)));
+        var earlierRun = new StandbyNode(W3, PromotionState.NONE);
+        earlierRun.apply(change);
+        w3.followed = Optional.of(earlierRun.directory());
+        assertEquals(Optional.empty(), promote());
+
+        w3.tail = raft(change);
+
+        assertKeeps(W3, 4, 0);
     }
 
     @Test

@@ -50,7 +50,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
                                     GroupId.FIRST,
                                     new PromotionPlan.Source(W1, 3, Optional.empty()))));
     static final long TIMEOUT_NANOS = 5_000_000_000L;
-    private static final Sites SITES =
+    static final Sites SITES =
             new Sites(
                     1,
                     new TreeMap<>(Map.of(E1, "east", W1, "west", W2, "west", W3, "west")),
@@ -75,6 +75,9 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     /** What it has stored last. */
     PromotionState stored;
+
+    /** The directory that it has followed in an earlier run, if its state is behind that. */
+    Optional<Directory> followed = Optional.empty();
 
     long durableCommit;
     boolean hasSpace = true;
@@ -150,7 +153,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     @Override
     public Directory directory() {
-        return state.directory();
+        return followed.orElse(state.directory());
     }
 
     @Override
