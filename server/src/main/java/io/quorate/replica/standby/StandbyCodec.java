@@ -169,7 +169,9 @@ public final class StandbyCodec {
         long epoch = from.varint();
         PromotionState state = state(from);
         Sites sites = Sites.read(from);
-        Members members = members(from);
+        // A node that has just been added knows no members yet.
+        Members members =
+                MembersCodec.read(from.sized()).orElseThrow(() -> from.malformed("has no members"));
         SortedMap<GroupId, NodeReport.Cut> cuts = byGroup(from, () -> cut(from));
         boolean isFinal = flag(from);
         List<NodeId> answering = from.list(ELEMENTS_MAX, from::node);

@@ -128,6 +128,22 @@ class StandbyCodecTest {
         assertEquals(Optional.of(reply), StandbyCodec.message(StandbyCodec.encode(reply)));
     }
 
+    /** A recovery needs every member, also one that was added a moment ago. */
+    @Test
+    void aNodeWithAnEmptyLogCanReply() {
+        var report =
+                new NodeReport(
+                        Sites.NONE,
+                        Members.NONE,
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>());
+        var reply = new StandbyMessage.Reply(1, STATE, report, true, List.of(), false);
+
+        assertEquals(Optional.of(reply), StandbyCodec.message(StandbyCodec.encode(reply)));
+    }
+
     @Test
     void aStateIsReadAsItWasStored() {
         assertEquals(Optional.of(STATE), StandbyCodec.state(StandbyCodec.encode(STATE)));
