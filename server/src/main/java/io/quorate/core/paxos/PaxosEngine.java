@@ -201,6 +201,9 @@ public final class PaxosEngine implements Engine {
             context.note(new Event.MalformedMessage(from, "an impossible round, slot or value"));
         } else if (isOnlyForMembers(message) && learner.members().isRemoved(from)) {
             context.send(from, new Removed());
+            // A recovery may have kept that node, in a slot that only it has learned.
+            long next = learner.learned() + 1;
+            context.send(from, new Want(new SlotRange(next, next)));
         } else {
             dispatch(from, message);
         }

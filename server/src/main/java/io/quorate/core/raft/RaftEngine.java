@@ -248,12 +248,29 @@ public final class RaftEngine implements Engine {
         Optional<String> malformed = MessageValidator.whyMalformed(state, from, message);
         if (malformed.isPresent()) {
             state.effects.note(new Event.MalformedMessage(from, malformed.get()));
-        } else if (state.memberships.committed().isRemoved(from)) {
+        } else if (isOfRemoved(from, message)) {
             respondToRemoved(from, message);
         } else if (message instanceof RaftMessage raft) {
             applyTermRule(from, raft);
             dispatch(from, raft);
         }
+    }
+
+    /**
+     * Whether a message comes from a removed server. A recovery may keep a replica that the log has
+     * removed, in an entry of a new term. So a server is heard if it may have such an entry.
+     */
+    private boolean isOfRemoved(NodeId from, PeerMessage message) {
+        if (!state.memberships.committed().isRemoved(from)
+                || state.members().find(from).isPresent()) return false;
+        long itsLastTerm =
+                switch (message) {
+                    case PreVote request -> request.lastLog().term();
+                    case RequestVote request -> request.lastLog().term();
+                    case AppendEntries request -> request.term();
+                    case PeerMessage _ -> 0;
+                };
+        return itsLastTerm <= state.log.termAt(state.commitIndex());
     }
 
     /** Answers a removed server's request by telling it of its removal. Ignores other messages. */

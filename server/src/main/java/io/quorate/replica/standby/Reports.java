@@ -56,7 +56,8 @@ record Reports(
         if (last.isPresent()) return last.get().sites();
         return Collections.max(
                         byNode.values(),
-                        Comparator.comparingLong((NodeReport its) -> its.sites().version()).thenComparingLong(its -> its.applied(GroupId.FIRST)))
+                        Comparator.comparingLong((NodeReport its) -> its.sites().version())
+                                .thenComparingLong(its -> its.applied(GroupId.FIRST)))
                 .sites();
     }
 
@@ -178,13 +179,15 @@ record Reports(
 
     /**
      * The replicas that the others would follow. The directory may still list one that the group's
-     * log has removed, and a replica that has applied the removal refuses its messages.
+     * log has removed. Below cluster version 10, a replica that has applied the removal may refuse
+     * its messages.
      */
     private List<NodeId> ableToLead(GroupId group, List<NodeId> open) {
         var able = new ArrayList<>(open);
         for (NodeId judge : open) {
-            List<NodeId> removed =
-                    byNode.get(judge.node()).removed().getOrDefault(group, List.of());
+            NodeReport report = byNode.get(judge.node());
+            if (report.tails().containsKey(group)) continue;
+            List<NodeId> removed = report.removed().getOrDefault(group, List.of());
             able.removeIf(replica -> !replica.equals(judge) && removed.contains(replica));
         }
         return able.isEmpty() ? open : able;

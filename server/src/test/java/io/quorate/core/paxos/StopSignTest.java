@@ -19,7 +19,12 @@ import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.Refusal.InvalidChange;
 import io.quorate.core.engine.Refusal.InvalidChange.Problem;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
 import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.slot.SlotRange;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -115,6 +120,22 @@ class StopSignTest {
         house.pass(2_000);
         assertEquals(round, house.leader().orElseThrow().status().round());
         assertTrue(house.at(3).effects.contains(new Effect.Note(new Event.Removed(n(1)))));
+    }
+
+    @Test
+    void aRemovedNodeIsHeardIfARecoveryHasKeptIt() {
+        var house = new PaxosCluster(3, 3);
+        PaxosFixture n2 = house.at(2);
+        house.at(1).reconfigures(remove(3));
+        house.until(() -> n2.status().members().isRemoved(n(3)));
+        long next = n2.learned() + 1;
+        Entry kept =
+                voters(3).promoted(List.of(n(2), n(3)), 1).entry(n2.status().round() + 1, next);
+
+        assertTrue(n2.receives(3, new Poll(1)).contains(new Want(new SlotRange(next, next))));
+        n2.receives(3, new Values(next, List.of(kept)));
+
+        assertTrue(n2.receives(3, new Poll(2)).getFirst() instanceof PollReply);
     }
 
     @Test

@@ -260,6 +260,26 @@ class ReconfigurationTest {
         assertEquals(1, n1.status().round());
     }
 
+    /** A recovery has gone on from the log of n3, and made it a member again in entry 3. */
+    @Test
+    void aRemovedServerIsHeardIfARecoveryHasKeptIt() {
+        var n1 = RaftFixture.follower(1);
+        n1.receives(2, carrying(1, joint(1, 2).entry(1, 1), joint(1, 2).settled().entry(1, 2)));
+        n1.receives(2, append(1, 1, 2, 2));
+        n1.persisted();
+        n1.closed(2);
+        n1.ticks(1);
+        Entry kept = THREE.promoted(List.of(RaftFixture.n(1), RaftFixture.n(3)), 1).entry(2, 3);
+
+        assertEquals(
+                List.of("send n3 PreVoteReply term=3 granted"),
+                n1.receives(3, new PreVote(3, kept.id())));
+        n1.receives(3, carrying(3, kept));
+        assertEquals(1, n1.status().members().epoch());
+        n1.receives(3, matched(4, 3));
+        assertEquals(4, n1.status().round(), "now all its messages count");
+    }
+
     @Test
     void aServerNotifiedOfItsRemovalStopsCampaigning() {
         var n1 = RaftFixture.follower(1);

@@ -15,6 +15,7 @@ import io.quorate.core.directory.LostGroups;
 import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Sites;
@@ -93,6 +94,20 @@ final class PromotionReportsTest {
 
         byNode.get(W2).removed().put(GROUP, List.of(W1));
         assertEquals(W2, promotion().plan(1).sources().get(GROUP).replica());
+    }
+
+    @Test
+    void fromVersion10TheLongestLogGoesOnEvenIfItsReplicaWasRemoved() {
+        report(W1, 9, 8, W1, W2);
+        report(W2, 9, 7, W1, W2);
+        byNode.get(W2).removed().put(GROUP, List.of(W1));
+        for (NodeId node : List.of(W1, W2)) {
+            var applied = new LogId(1, byNode.get(node).index(GROUP));
+            var tail = new TailSummary(node, EngineKind.RAFT, applied, List.of(), Members.NONE);
+            byNode.get(node).tails().put(GROUP, tail);
+        }
+
+        assertEquals(W1, promotion().plan(1).sources().get(GROUP).replica());
     }
 
     @Test
