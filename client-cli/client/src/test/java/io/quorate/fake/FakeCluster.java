@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.Event;
 import io.quorate.v1.KeyValue;
+import io.quorate.v1.LineageResponse;
 import io.quorate.v1.RangeOrder;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.StatusResponse;
@@ -23,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Members that speak the real protocol over real sockets, for tests of the client and kvctl that
@@ -87,6 +89,9 @@ public final class FakeCluster implements AutoCloseable {
 
     /** The id of the cluster's only history; 0 if it has none yet. */
     public volatile long historyId = 1;
+
+    /** The histories that have followed the first, as of each call for the lineage. */
+    public volatile Supplier<List<LineageResponse.History>> laterHistories = List::of;
 
     /** How many snapshots members hold for clients. */
     public final AtomicInteger snapshotsHeld = new AtomicInteger();

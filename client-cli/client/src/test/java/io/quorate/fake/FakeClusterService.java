@@ -42,6 +42,7 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                 LineageResponse.newBuilder()
                         .setHeader(member.header(cluster.revision.get()))
                         .addHistories(LineageResponse.History.newBuilder().setId(cluster.historyId))
+                        .addAllHistories(cluster.laterHistories.get())
                         .build());
         observer.onCompleted();
     }

@@ -141,9 +141,10 @@ final class BackupSaveCommand extends Subcommand {
         Lineage cluster;
         Entry saved;
         try (var plain = new ScratchFile(tempDirectory())) {
+            List<Lineage.History> before = historiesIfKnown(client);
             revision = take(client, plain);
             cluster = lineage(client);
-            requireInCurrentHistory(revision, cluster);
+            requireInCurrentHistory(revision, before, cluster);
             saved =
                     upload(
                             store,
@@ -175,10 +176,24 @@ final class BackupSaveCommand extends Subcommand {
         return saved;
     }
 
-    /** Revisions jump when a history begins, so a backup from before it has a lower one. */
-    private static void requireInCurrentHistory(long revision, Lineage cluster) throws Refusal {
+    /** Empty if the cluster does not answer. The snapshot then fails with a more exact cause. */
+    private static List<Lineage.History> historiesIfKnown(KvClient client) {
+        try {
+            return lineage(client).histories();
+        } catch (KvException _) {
+            return List.of();
+        }
+    }
+
+    /**
+     * A backup is of the current history if it has a later revision than that took over, or if the
+     * history had begun before the backup. The loss of a group begins one without a revision.
+     */
+    private static void requireInCurrentHistory(
+            long revision, List<Lineage.History> before, Lineage cluster) throws Refusal {
         List<Lineage.History> all = cluster.histories();
-        boolean isEarlier = all.size() > 1 && revision <= all.getLast().baseRevision();
+        boolean isEarlier =
+                all.size() > 1 && revision <= all.getLast().baseRevision() && !all.equals(before);
         if (isEarlier || revision > cluster.header().revision())
             throw new Refusal(
                     "OTHER_EPOCH",

@@ -9,6 +9,7 @@ import io.quorate.cli.base.Interruption;
 import io.quorate.client.Lineage;
 import io.quorate.fake.FakeCluster;
 import io.quorate.testkit.process.FreePorts;
+import io.quorate.v1.LineageResponse;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -107,6 +109,27 @@ final class BackupCommandTest {
         String printed = backup(0, "save DIR/backups --keep 2").out();
         assertTrue(printed.endsWith("\ndeleted " + first + "\n"), printed);
         assertEquals(filesOf(second, printed.split("[ ,]", -1)[1]), files(place));
+    }
+
+    @Test
+    void aLossRefusesOnlyTheBackupDuringWhichItIsRecorded() {
+        String before = save("--keep 1");
+        var loss =
+                LineageResponse.History.newBuilder()
+                        .setId(2)
+                        .setOrigin(LineageResponse.Origin.ORIGIN_FAILOVER)
+                        .setBaseRevision(cluster.revision.get())
+                        .build();
+        cluster.laterHistories = () -> List.of(loss);
+        String after = save("--keep 1");
+        assertEquals(filesOf(before, after), files(place));
+
+        var calls = new AtomicInteger();
+        var next = loss.toBuilder().setId(3).build();
+        cluster.laterHistories =
+                () -> calls.getAndIncrement() == 0 ? List.of(loss) : List.of(loss, next);
+        assertSays("a new history", backup(1, "save DIR/backups --keep 1"));
+        assertEquals(filesOf(before, after), files(place));
     }
 
     @Test
