@@ -5,6 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Writes the warnings and errors of one database to the node's log. RocksDB's own log file would
@@ -14,6 +15,10 @@ import java.nio.file.Path;
 final class RocksLogger extends org.rocksdb.Logger {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksLogger.class);
+
+    /** RocksDB says this of each sound table whose checksums it verifies, as for a backup. */
+    private static final List<String> HARMLESS =
+            List.of("Tail prefetch size", "opened without unique ID to verify");
 
     /** The log limits the rate of each format, so no store's warnings hide another one's error. */
     private final String warningFormat;
@@ -28,6 +33,7 @@ final class RocksLogger extends org.rocksdb.Logger {
 
     @Override
     protected void log(InfoLogLevel level, String message) {
+        if (HARMLESS.stream().anyMatch(message::contains)) return;
         if (level == InfoLogLevel.WARN_LEVEL) LOG.warn(warningFormat, message);
         else if (level != InfoLogLevel.HEADER_LEVEL) LOG.error(errorFormat, message);
     }

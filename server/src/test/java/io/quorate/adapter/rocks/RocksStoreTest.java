@@ -1,5 +1,7 @@
 package io.quorate.adapter.rocks;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +17,7 @@ import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreContract;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The store on RocksDB keeps the contract, and says clearly why it cannot be opened. */
@@ -92,8 +96,7 @@ class RocksStoreTest extends StoreContract {
         assertRefused(".sst");
     }
 
-    @Test
-    void whatRocksDbWarnsOfIsInTheNodesLogWithTheDirectory() throws IOException {
+    private static List<ILoggingEvent> loggedDuring(Executable action) {
         var logger = (Logger) LoggerFactory.getLogger(RocksLogger.class);
         var lines = new ConcurrentLinkedQueue<ILoggingEvent>();
         var appender =
@@ -106,10 +109,23 @@ class RocksStoreTest extends StoreContract {
         appender.start();
         logger.addAppender(appender);
         try {
-            saysThatItIsCorruptWithoutOneOfItsTables();
+            assertDoesNotThrow(action);
         } finally {
             logger.detachAppender(appender);
         }
+        return List.copyOf(lines);
+    }
+
+    @Test
+    void theCheckOfASoundStoreWarnsOfNothing() {
+        put(ColumnFamily.LATEST, "a", "1");
+        store.flush();
+        assertEquals(List.of(), loggedDuring(() -> ((RocksStore) store).whyCorrupt()));
+    }
+
+    @Test
+    void whatRocksDbWarnsOfIsInTheNodesLogWithTheDirectory() {
+        var lines = loggedDuring(this::saysThatItIsCorruptWithoutOneOfItsTables);
         // The rate of lines is limited by their format, which must be this store's own.
         assertTrue(
                 lines.stream()
