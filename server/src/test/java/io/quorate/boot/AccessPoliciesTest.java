@@ -88,7 +88,7 @@ final class AccessPoliciesTest {
             Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
             Standby/Recover RECOVER,
             Elections LOCK, Elections/Leader READ, Elections/Observe READ,
-            Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE, Cluster/Lineage BACKUP,
+            Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE, Cluster/Lineage SIGNED_IN,
             Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
             Users ROOT, Users/SetPassword ROOT_OR_SELF, Users/SignOut ROOT_OR_SELF,
             Auth MEMBER, Auth/SignIn OPEN, Auth/Status SIGNED_IN,

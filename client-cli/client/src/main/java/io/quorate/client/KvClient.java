@@ -411,8 +411,8 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * Reads the ids of the cluster's history and its ancestors, linearizably. Needs the right
-     * {@code backup}. Members before 0.5.0 refuse with {@code UNSUPPORTED}.
+     * Reads the ids of the cluster's history and its ancestors, linearizably. Members before 0.5.0
+     * refuse with {@code UNSUPPORTED}.
      */
     public Lineage lineage() {
         var method = ClusterGrpc.getLineageMethod();

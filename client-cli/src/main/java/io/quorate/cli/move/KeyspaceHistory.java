@@ -34,7 +34,7 @@ record KeyspaceHistory(long epoch, long group, String id) {
         return new KeyspaceHistory(state.header().epoch(), state.keyspace().group(), idOf(client));
     }
 
-    /** The id needs cluster version 10, and the right backup. */
+    /** The id needs cluster version 10. */
     private static String idOf(KvClient client) {
         try {
             var all =
