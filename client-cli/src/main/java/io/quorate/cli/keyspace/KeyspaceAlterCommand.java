@@ -1,6 +1,6 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.WaitLimit;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -59,7 +59,9 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
 
     @Option(
             names = "--wait",
-            description = "Return only when a quorum keyspace has finished its change.")
+            description =
+                    "Wait until a quorum keyspace has finished its change."
+                            + " If --timeout is given and ends before that, the exit code is 3.")
     private boolean waits;
 
     @Override
@@ -73,11 +75,12 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
         if (history.isPresent())
             return KeyspaceFormatter.print(
                     this, client.keyspaces().alterTenant(name, options.limits(), history.get()));
+        var limit = new WaitLimit(this);
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
-        if (waits) result = new AlterationWait(this, client).until(result);
+        if (waits) result = new AlterationWait(this, client).until(result, limit::isReached);
         KeyspaceFormatter.print(this, result);
         return waits && AlterationWait.isUnderWay(result.keyspace())
-                ? Interruption.EXIT_CODE
+                ? limit.giveUp("kvctl keyspace describe " + name)
                 : ExitCode.DONE;
     }
 }

@@ -59,6 +59,7 @@ class PartitionOutageIT {
         cluster = LocalCluster.startedWithStableLeader("partition-outage", 3);
         cluster.awaitNewestVersion();
         kvctl(CREATE).expect(0);
+        kvctl("keyspace create carts --replication quorum").expect(0);
         plain = LongTimeoutClient.of(cluster.endpoints());
         client = plain.keyspace("split");
         impatient = client.with(client.options().withTimeout(Duration.ofSeconds(1)));
@@ -96,6 +97,27 @@ class PartitionOutageIT {
         assertEquals(near.size(), got.lines().count());
         String exported = kvctl("export --keyspace split --partition 1").expect(0).text();
         assertEquals(near.size(), exported.lines().filter(it -> it.startsWith("{\"key\"")).count());
+    }
+
+    @Test
+    void aListDoesNotTakeTheSizeOfASilentPartitionForKnown() {
+        Eventually.holds(
+                () -> {
+                    String listed = kvctl("keyspace list -o json").expect(0).text();
+                    assertTrue(listed.contains("\"size_unknown\":true,\"lost\":false"), listed);
+                });
+    }
+
+    @Test
+    void theWaitForAnAlterationThatNeedsTheStoppedNodeEndsAtTheTimeout() {
+        Eventually.holds(
+                () -> {
+                    String said =
+                            kvctl("keyspace alter carts --copies 2 --wait --timeout 1s")
+                                    .expect(3)
+                                    .err();
+                    assertTrue(said.contains("still working on the change"), said);
+                });
     }
 
     @Test
