@@ -48,8 +48,12 @@ final class ReadLevelTest {
     }
 
     private static ReplicaInput.Request asked(RequestContext.Builder context) {
+        return level(context).read(NOBODY);
+    }
+
+    private static ReadLevel level(RequestContext.Builder context) {
         var self = TestNodeInfo.of(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft", "");
-        return ReadLevel.of(context.build(), new ResponseHeaders(self)).read(NOBODY);
+        return ReadLevel.of(context.build(), new ResponseHeaders(self));
     }
 
     private static ByteString token(Floor written) {
@@ -75,7 +79,11 @@ final class ReadLevelTest {
         var asked = (ReplicaInput.Read) ReadLevel.EVENTUAL.read(response);
         var empty = new KeyValueMachine(new MemoryStore());
         asked.callback().serve(empty, new ReplicaPosition(0, new Floor(0, 0)));
-        assertEquals(List.of(new Failure.NoState()), failures);
+        var inSession = at(ConsistencyLevel.SESSION).setSessionToken(token(new Floor(0, 1)));
+        ((ReplicaInput.ReadSession) level(inSession).read(response))
+                .callback()
+                .serve(empty, new ReplicaPosition(0, new Floor(0, 0)));
+        assertEquals(List.of(new Failure.NoState(), new Failure.NoState()), failures);
     }
 
     @Test
@@ -119,7 +127,7 @@ final class ReadLevelTest {
             var other = valid.clone().setSessionToken(token(new Floor(0, 1)));
             if (!isSession) refused(other);
             if (!isSession) refused(valid.clone().setWaitMs(1));
-            if (!isSession) refused(valid.clone().addGuaranteesValue(1));
+            if (!isSession) refused(valid.clone().addGuarantees(SessionGuarantee.READ_YOUR_WRITES));
             if (level != ConsistencyLevel.AT_REVISION) refused(valid.clone().setAtRevision(1));
             if (level != ConsistencyLevel.BOUNDED) refused(valid.clone().setMaxStalenessMs(1));
         }

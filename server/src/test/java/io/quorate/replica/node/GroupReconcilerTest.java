@@ -40,6 +40,7 @@ import io.quorate.core.state.table.InitialState;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.placement.PlacementStatus;
 
@@ -317,6 +318,35 @@ final class GroupReconcilerTest {
         first.members = MEMBERS.promoted(List.of(N1), 1);
         guard.run(1_000_000_000);
         assertFalse(guard.isRemoved());
+    }
+
+    @Test
+    void afterAStartAPlacedGroupWaitsABoundedTimeButNotForEventualReads() {
+        GroupId everywhere = create("a").id;
+        var keyspace =
+                new Command.CreateKeyspace(
+                        "b", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        var route = Route.InGroup.placedOn(EngineKind.RAFT, 1, List.of(N1), List.of());
+        first.apply(CommandCodec.encode(new Command.CreateRoutedKeyspace(keyspace, route)));
+        GroupId placed = home("b").group();
+        run(1);
+        first.leader = Optional.empty();
+        long period = 1_000_000_000;
+        var guard =
+                new RemovalGuard(
+                        N1, OptionalLong.empty(), true, period, scheduler, reconciler, _ -> {});
+        var callback = ReadCallback.of((_, _) -> {}, _ -> {});
+        var linearizable = new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback);
+        var eventual = new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback);
+
+        guard.run(0);
+        guard.run((RemovalGuard.WAIT_PERIODS - 1) * period);
+        assertTrue(guard.whyNot(placed, linearizable).isPresent());
+        assertEquals(Optional.empty(), guard.whyNot(placed, eventual));
+        assertEquals(Optional.empty(), guard.whyNot(everywhere, linearizable));
+
+        guard.run(RemovalGuard.WAIT_PERIODS * period);
+        assertEquals(Optional.empty(), guard.whyNot(placed, linearizable));
     }
 
     @Test

@@ -12,10 +12,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Caller;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Route;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -166,6 +172,35 @@ class PromotionTailsTest {
         assertKeeps(W1, 7, 4);
         assertEquals(Map.of(GroupId.FIRST, List.of(replacing, filling)), w1.stored.copied());
         assertEquals(Optional.of(w1.stored), StandbyCodec.state(StandbyCodec.encode(w1.stored)));
+    }
+
+    @Test
+    void aReportShowsTheTransactionsAndTheDirectoryOfItsTail() {
+        var id = new TxnId(new GroupId(2), 1);
+        var write = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.EMPTY);
+        var part =
+                new TxnPart(GroupId.FIRST, new Command.Txn(List.of(), List.of(write), List.of()));
+        var prepare = new Command.Prepare(id, Caller.ANONYMOUS, part, List.of(id.coordinator()));
+        var create =
+                new Command.CreateRoutedKeyspace(
+                        new Command.CreateKeyspace(
+                                "a", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE),
+                        new Route.InGroup(EngineKind.RAFT, MEMBERS));
+        w1.tail =
+                raft(
+                        Entry.command(1, 4, CommandCodec.encode(prepare)),
+                        Entry.command(1, 5, CommandCodec.encode(create)));
+
+        w1.receive(W3, new StandbyMessage.Inspect(1));
+
+        NodeReport report = ((StandbyMessage.Reply) w1.sent.remove().message()).report();
+        assertEquals(
+                List.of(id),
+                report.groups().get(GroupId.FIRST).prepared().stream()
+                        .map(NodeReport.Prepared::id)
+                        .toList());
+        assertTrue(report.directory().orElseThrow().named("a").isPresent());
+        assertTrue(w1.state.txns().isIdle());
     }
 
     @Test
