@@ -14,7 +14,8 @@ import java.util.SplittableRandom;
  * @param zones how many zones the nodes take turns in; 0 if they name none
  * @param nodesPerHost how many nodes of a zone share a machine
  * @param copiesMin below three only if no disk is lost and no member is removed
- * @param endsWithRecovery whether the only site loses members for good, and recovers without them
+ * @param endsWithRecovery whether the only site loses members permanently, and recovers without
+ *     them
  */
 public record PlacementPlan(
         int nodes,

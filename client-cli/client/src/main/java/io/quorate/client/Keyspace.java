@@ -30,7 +30,10 @@ public record Keyspace(
         Optional<Ring> ring,
         Condition condition) {
 
-    /** What the cluster knows of a keyspace's data. Only a list or a deletion may not know it. */
+    /**
+     * Whether a keyspace's size is known. Only a list or a deletion returns other values than
+     * {@code KNOWN}.
+     */
     public enum Condition {
         KNOWN,
         /** The keyspace's group, or that of a partition, has not reported its size. */

@@ -5,8 +5,8 @@ import io.quorate.v1.LineageResponse;
 import java.util.List;
 
 /**
- * The cluster's history, and those from which it descends. A restore, a promotion and a recovery
- * from a lost majority each begin a history. So does a cluster that was wiped, although its cluster
+ * The cluster's history, and those from which it descends. A restore, a promotion, a recovery and
+ * the loss of a group each begin a history. So does a cluster that was wiped, although its cluster
  * id stays the same.
  *
  * @param histories oldest first, so the last is the current one; empty before cluster version 10
@@ -19,7 +19,7 @@ public record Lineage(Header header, List<History> histories) implements CallRes
         /** The cluster ran before with a release that gave histories no ids. */
         UPGRADE,
         RESTORE,
-        /** A promotion, or a recovery from a lost majority. */
+        /** A promotion, a recovery from a lost majority, or the loss of a group or of replicas. */
         FAILOVER
     }
 

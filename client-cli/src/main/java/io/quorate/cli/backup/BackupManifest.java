@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * Says whose a backup is. It lies beside the backup as plain text, also if the backup is encrypted.
+ * Identifies the cluster and the history of a backup. It is stored beside the backup as plain text,
+ * even if the backup is encrypted.
  *
  * @param sequence one more than the highest at the destination when the backup began
  * @param firstSequence that of this history's first backup there, which may be deleted by now

@@ -5,7 +5,6 @@ import io.quorate.cli.backup.BackupStore.Entry;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
@@ -48,7 +47,7 @@ final class BackupSaveCommand extends Subcommand {
             names = "--keep",
             paramLabel = "N",
             description =
-                    "Delete this cluster's backups at DEST but the newest N. Default: keep all.")
+                    "Keep only the newest N of this cluster's backups at DEST. Default: keep all.")
     private Optional<Integer> keep = Optional.empty();
 
     @Option(
@@ -204,7 +203,7 @@ final class BackupSaveCommand extends Subcommand {
         int count = retention.foreign().size();
         if (!retention.hasId()) {
             if (keep.isPresent())
-                warn(
+                printWarning(
                         "no backup was deleted, because the cluster's history has no id yet. It"
                                 + " gets one when all members run 0.5.0 or later and are"
                                 + " connected");
@@ -214,16 +213,11 @@ final class BackupSaveCommand extends Subcommand {
                             .formatted(place, count == 1 ? "1 backup" : count + " backups");
             String histories = String.join(",", retention.foreignHistories());
             String command = "kvctl backup delete " + place + " --history " + histories;
-            warn(
+            printWarning(
                     histories.isEmpty()
                             ? text
                             : text + ". If nobody needs them, run '" + command + "'");
         }
-    }
-
-    private void warn(String text) {
-        if (wantsJson()) streams().error(Json.of(json -> json.field("warning", text)));
-        else printNote(text + ".");
     }
 
     /** Writes a backup and checks every byte. Returns the revision of group 1. */

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 /**
  * The backups at a destination. Each is three files, which are written in this order:
  * NAME.manifest, NAME, and NAME.sha256. The last is written only after NAME was read back. So an
- * upload that was never checked does not count, and its remains still say whose they are. One
+ * upload that was never checked does not count, and the manifest still identifies its remains. One
  * thread uses a store at a time.
  */
 final class BackupStore implements AutoCloseable {

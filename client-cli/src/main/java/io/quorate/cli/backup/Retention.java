@@ -45,8 +45,8 @@ final class Retention {
 
     /**
      * Whether the entry is from before failovers of this cluster, and a later backup of its history
-     * makes it dispensable. The last one may hold writes that the failover lost. If that history
-     * went on saving beside this one, it is a cluster of its own.
+     * supersedes it. The last one may hold writes that the failover lost. If that history went on
+     * saving beside this one, it is a cluster of its own.
      */
     private boolean isBeforeFailover(Entry entry) {
         List<History> lineage = cluster.histories();
@@ -102,7 +102,10 @@ final class Retention {
                 .toList();
     }
 
-    /** The own backups and remains that are older than the {@code count} backups up to one. */
+    /**
+     * This cluster's backups and remains that are older than the {@code count} backups that end
+     * with {@code newest}.
+     */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();
         int oldestKept = backups.indexOf(newest) + 1 - count;

@@ -4,6 +4,7 @@
  * only other command package that this one uses is {@code cli.status}.
  *
  * <p>Start reading at {@code Backup}, and at {@code BackupStore} for what a destination holds.
- * {@code wire.BackupFrame} defines the file format.
+ * {@code Retention} decides which backups there are a cluster's own. {@code wire.BackupFrame}
+ * defines the file format.
  */
 package io.quorate.cli.backup;

@@ -82,4 +82,10 @@ public abstract class KvctlCommand implements Callable<Integer> {
     public final void printNote(String text) {
         streams().error(spec.qualifiedName() + ": " + text);
     }
+
+    /** Prints a warning on standard error, as a note or as JSON. The text has no full stop. */
+    public final void printWarning(String text) {
+        if (wantsJson()) streams().error(Json.of(json -> json.field("warning", text)));
+        else printNote(text + ".");
+    }
 }

@@ -41,7 +41,7 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
 
     @Option(
             names = "--accept-data-loss",
-            description = "Give the replicas up, with the writes that only they have.")
+            description = "Give up the lost replicas, with the writes that only they have.")
     private boolean accepts;
 
     @Override

@@ -8,7 +8,6 @@ import io.quorate.cli.group.GroupCommand;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
-import io.quorate.cli.output.Json;
 import io.quorate.cli.output.ProgressLine;
 import io.quorate.client.DoneException;
 import io.quorate.client.Keyspace;
@@ -219,7 +218,7 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         home.ifPresent(
                 old ->
-                        warn(
+                        printWarning(
                                 "the home of "
                                         + tenant.owner()
                                         + " is now "
@@ -227,7 +226,7 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                         + ", and no longer "
                                         + old));
         if (hasUsers(client))
-            warn(
+            printWarning(
                     "grants are not restored: if roles had rights in the saved keyspace,"
                             + " give them again with 'kvctl role grant --keyspace "
                             + name
@@ -248,8 +247,7 @@ final class KeyspaceRestoreCommand extends Subcommand {
         try {
             tenant.setOwner(client, name);
         } catch (KvException refused) {
-            // The data matters more. The owner is set again after the load, which reports a
-            // refusal.
+            // The load goes on. The owner is set again after it, and a refusal is reported then.
         }
     }
 
@@ -260,11 +258,6 @@ final class KeyspaceRestoreCommand extends Subcommand {
         } catch (KvException unknown) {
             return true;
         }
-    }
-
-    private void warn(String warning) {
-        if (wantsJson()) streams().error(Json.of(json -> json.field("warning", warning)));
-        else printNote(warning + ".");
     }
 
     /** A kvd that was killed may have left its own directory in it. */

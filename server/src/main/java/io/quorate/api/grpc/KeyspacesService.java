@@ -81,7 +81,7 @@ record KeyspacesService(
         createOutsideFirstGroup(
                 request.getKeyspace(),
                 () ->
-                        withLoadOf(
+                        withFloorAndLoadOf(
                                 request.getKeyspace(),
                                 new Route.InGroup(
                                         placement.engine(request.getEngine()),
@@ -100,7 +100,7 @@ record KeyspacesService(
         createOutsideFirstGroup(
                 request.getKeyspace(),
                 () ->
-                        withLoadOf(
+                        withFloorAndLoadOf(
                                 request.getKeyspace(),
                                 placement.newPlacedGroup(
                                         placement.engine(request.getEngine()),
@@ -164,7 +164,7 @@ record KeyspacesService(
         return GrpcErrors.invalid(feature + " needs a consensus keyspace with a group of its own");
     }
 
-    private Route withLoadOf(CreateKeyspaceRequest request, Route.InGroup route) {
+    private Route withFloorAndLoadOf(CreateKeyspaceRequest request, Route.InGroup route) {
         if (!request.hasLoading()) return placement.aboveMarks(route, 0);
         var load = request.getLoading();
         return placement

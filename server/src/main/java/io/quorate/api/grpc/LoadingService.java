@@ -71,9 +71,7 @@ record LoadingService(
 
     private static final Version REMOVED = new Version(Bytes.EMPTY, 0, 0, 0, 0);
 
-    /**
-     * Reads a view of a keyspace on the read pool. {@code accounts} has all who own a lease in it.
-     */
+    /** Reads a view of a keyspace on the read pool. {@code accounts} names the owners of leases. */
     private interface Dump<T> {
         T read(ResponseHeader header, KeyValueView view, int keyspace, Accounts accounts);
     }
@@ -155,7 +153,10 @@ record LoadingService(
         group.names().resolve(request.getContext().getKeyspace(), responses, submit);
     }
 
-    /** A new group raises its own version a moment after its election, so group 1's counts too. */
+    /**
+     * Whether the cluster version has holds and owners of saved leases. A new group raises its own
+     * version only after its election, so group 1's counts too.
+     */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())
                 >= ClusterVersion.WITH_WHOLE_SAVES;

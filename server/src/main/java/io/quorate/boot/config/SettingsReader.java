@@ -52,7 +52,7 @@ final class SettingsReader {
 
     /**
      * The names and files that valid settings need, and that this machine lacks at the moment, one
-     * line each. They may be there a moment later, above all while the machine boots.
+     * line each. They may appear later, for example while the machine boots.
      */
     List<String> unavailable() {
         return unavailable;

@@ -59,7 +59,6 @@ public final class CommandCodec {
     private static final int SET_ZONES = 34;
     private static final int ALTER_RING = 35;
     private static final int SET_SITES = 36;
-    private static final int RECORD_LOSSES = 55;
     private static final int KEEP_STATE = 40;
     private static final int BY = 41;
     private static final int CHANGE_ACCOUNTS = 42;
@@ -69,6 +68,7 @@ public final class CommandCodec {
     private static final int CHANGE_PLACEMENT = 52;
     private static final int LOAD = 53;
     private static final int CREATE_PARTITIONED_KEYSPACE = 54;
+    private static final int RECORD_LOSSES = 55;
     private static final int BEGIN_HISTORY = 60;
     private static final int SET_HISTORY_ID = 61;
     private static final int RECORD_REVISION = 62;

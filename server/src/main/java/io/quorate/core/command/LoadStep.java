@@ -29,7 +29,8 @@ public sealed interface LoadStep {
     record Event(long revision, int position, Bytes key, Optional<Bytes> value, long lease) {}
 
     /**
-     * A lease. It has a user or is a key's only since {@link ClusterVersion#WITH_WHOLE_SAVES}.
+     * A lease. {@code user} and {@code isOfKey} exist since {@link
+     * ClusterVersion#WITH_WHOLE_SAVES}.
      *
      * @param user the number of its owner; 0 if everybody may use it
      * @param isOfKey whether it is the time to live of a key

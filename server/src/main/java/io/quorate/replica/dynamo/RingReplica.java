@@ -139,7 +139,7 @@ public final class RingReplica implements GroupReplica {
         if (store.damage().isPresent()) refuseAll(inputs);
     }
 
-    /** Stops a replica whose store is damaged, and answers whoever waits for it. */
+    /** Stops a replica whose store is damaged, and fails its open and waiting calls. */
     private void refuseAll(Queue<ReplicaInput> inputs) {
         if (!isStopping) stop("this member's store is damaged");
         for (ReplicaInput input = inputs.poll(); input != null; input = inputs.poll()) {

@@ -114,7 +114,7 @@ public final class Journal implements AutoCloseable {
         return holes;
     }
 
-    /** Describes what recovery has mended by itself: a torn tail, or a segment's header. */
+    /** Describes what recovery has repaired by itself: a torn tail, or a segment's header. */
     public List<String> warnings() {
         return warnings;
     }

@@ -29,7 +29,7 @@ final class JournalRecovery {
      * @param sequence the sequence number of the last batch
      * @param crc the checksum of the last batch
      * @param holes a description of each lost part of the journal, with its position
-     * @param warnings a description of what was mended without a loss that needs a repair
+     * @param warnings a description of each damage that needs no repair from other members
      */
     record Found(
             long identity,

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  *
  * <p>A new cluster must be able to start while one member is still down. So the node waits only a
  * limited time for silent members. If such a member appears later and refuses the node, the node
- * obeys. A member that holds the data of another cluster is not silent: while it refuses, the node
- * begins no empty cluster beside it.
+ * obeys. The timeout does not apply to a member that holds the data of another cluster: while that
+ * member refuses the node, the node begins no empty cluster.
  *
  * <p>Owned by the node's loop.
  */
@@ -95,6 +95,7 @@ public final class LostDiskGuard {
     }
 
     /** Tells the guard the cluster's current members. Passing the same ones again does no harm. */
+    @SuppressWarnings("ReferenceEquality") // An engine keeps the object until the members change.
     public void members(Members current) {
         if (current == members) return;
         members = current;
@@ -141,7 +142,7 @@ public final class LostDiskGuard {
         if (isUndecided()) setStatus(new DataDirStatus.Blocked(by));
     }
 
-    /** Begins the wait for silent members anew. */
+    /** Ends the block, and restarts the timeout for silent members. */
     private void unblock(long nowNanos) {
         firstAcceptedNanos = firstAcceptedNanos.map(_ -> nowNanos);
         setStatus(new DataDirStatus.New());

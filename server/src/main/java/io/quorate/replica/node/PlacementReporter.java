@@ -69,7 +69,7 @@ final class PlacementReporter {
             ManagedGroup managed = groups.get(location.group());
             if (managed == null || location.placed().isEmpty()) continue;
             held.add(managed);
-            if (speaksForGroup(managed))
+            if (reportsAsLeader(managed))
                 led.put(
                         managed.group,
                         leadership(managed, location, groups.get(GroupId.FIRST).state));
@@ -113,7 +113,7 @@ final class PlacementReporter {
      * move could drop the only right state of a diverged group. So such a group has no reported
      * leader until the operator has chosen a state. Moves then replace the other states.
      */
-    private static boolean speaksForGroup(ManagedGroup managed) {
+    private static boolean reportsAsLeader(ManagedGroup managed) {
         return managed.engine.view().leads()
                 && (managed.replica.isStateTrusted() || managed.replica.isStateChosen());
     }

@@ -20,13 +20,14 @@ record GroupLogs(GroupId group, SortedMap<NodeId, NodeReport> byNode) {
      * index (section 5.4.1). Under Paxos it has learned most, and copies what it lacks.
      */
     NodeId best(Collection<NodeId> replicas) {
-        NodeId surest =
+        NodeId mostApplied =
                 Collections.max(
                         replicas,
                         Comparator.comparingLong((NodeId id) -> report(id).applied(group))
                                 .thenComparingLong(id -> report(id).index(group)));
-        Optional<TailSummary> known = tail(surest).filter(its -> its.engine() == EngineKind.RAFT);
-        if (known.isEmpty()) return surest;
+        Optional<TailSummary> known =
+                tail(mostApplied).filter(its -> its.engine() == EngineKind.RAFT);
+        if (known.isEmpty()) return mostApplied;
         // A log with a later last term may lack an entry that is known to be committed (Figure 8).
         LogId committed = known.get().applied();
         return replicas.stream()

@@ -68,7 +68,10 @@ final class LocalTails {
         trials.clear();
     }
 
-    /** In each slot the entry of the highest round. Drops the copies that this node has outdone. */
+    /**
+     * A group's tail, with the entry of the highest round in each slot. Drops the copies of slots
+     * that this node has committed, or has accepted in the same or a higher round.
+     */
     private NavigableMap<Long, LogTail.Accepted> of(StandbyContext.Group group) {
         NavigableMap<Long, LogTail.Accepted> tail = new TreeMap<>();
         group.engine().tail().entries().forEach(own -> tail.put(own.entry().index(), own));

@@ -34,7 +34,7 @@ public final class HistoryHoldTable extends SingleRowTable<List<HistoryHoldTable
 
     private static final Bytes KEY = Bytes.utf8("gk");
 
-    /** {@code bytes} counts the history that was written since the hold began. */
+    /** One hold. {@code bytes} counts the history that was written since the hold began. */
     record Hold(long id, long revision, long deadline, long bytes) {}
 
     public HistoryHoldTable(Store store, IncrementalDigest digest) {

@@ -15,7 +15,7 @@ import io.quorate.core.store.Varints;
  * @param deadline when the lease ends, by the log's replicated clock; {@link #ENDED} if it has
  *     ended and its remaining keys are due for removal now
  * @param user the owner's id; 0 if there is no owner, in which case the stored row omits this field
- * @param load what a load has said of a lease with an id that would otherwise make it a key's own
+ * @param load the kind of a loaded lease whose id is in the range of keys' own leases
  */
 record LeaseRecord(long ttlNanos, long deadline, long user, Load load)
         implements ExpiringTable.Row {
