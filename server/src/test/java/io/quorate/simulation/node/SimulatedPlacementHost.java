@@ -25,6 +25,9 @@ import java.util.TreeMap;
 record SimulatedPlacementHost(SimulatedProcess process, SimulatedGroups groups)
         implements PlacementHost {
 
+    /** For a run without a plan of placement. A lost group becomes a placed one there too. */
+    private static final long REPAIR_AFTER_NANOS = 1_000_000_000;
+
     @Override
     public long reportNanos() {
         return PlacementPlan.REPORT_NANOS;
@@ -32,13 +35,14 @@ record SimulatedPlacementHost(SimulatedProcess process, SimulatedGroups groups)
 
     @Override
     public long repairAfterNanos() {
-        return groups.placement().orElseThrow().repairAfterNanos();
+        return groups.placement().map(PlacementPlan::repairAfterNanos).orElse(REPAIR_AFTER_NANOS);
     }
 
     @Override
     public void send(GroupId group, NodeId to, PeerMessage message) {
         InvariantViolation.require(
-                groups.placement().isPresent(),
+                groups.placement().isPresent()
+                        || !process.hosting().directory().placement().losses().isEmpty(),
                 "a cluster without placed groups sends %s",
                 message);
         if (message instanceof TxnUpdate update) check(group, update);
@@ -89,7 +93,7 @@ record SimulatedPlacementHost(SimulatedProcess process, SimulatedGroups groups)
 
     @Override
     public String hostOf(Member member) {
-        return groups.placement().orElseThrow().hostOf(member.id());
+        return groups.placement().map(plan -> plan.hostOf(member.id())).orElse(member.id().name());
     }
 
     @Override
