@@ -146,7 +146,11 @@ public final class SoleSurvivor {
         losses.lines().forEach(line -> announce.accept("  " + line));
         List<Command> record = beginsEpoch && recordsLosses ? losses.commands() : List.of();
         List<GroupAppend> appends =
-                records(logs, alone, record.stream().map(CommandCodec::encode).toList());
+                records(
+                        logs,
+                        alone,
+                        lostDirectory(storage, first),
+                        record.stream().map(CommandCodec::encode).toList());
         // If this recovery begins a new epoch, make older releases refuse the data directory. They
         // would mistake the new epoch for the promotion of a standby site, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
@@ -223,6 +227,18 @@ public final class SoleSurvivor {
                         alone.epoch());
     }
 
+    /**
+     * The command that brings group 1 up to the directory in the roster. The entries that made it
+     * may lie behind a hole, but the node has already created and deleted groups by it.
+     */
+    private static List<Bytes> lostDirectory(NodeStorage storage, GroupLog first) {
+        Directory stored = storage.roster().directory();
+        return first.found.hole().isPresent()
+                        && stored.version() > storage.first().state().directory().version()
+                ? List.of(CommandCodec.encode(new Command.AdoptDirectory(stored.encode())))
+                : List.of();
+    }
+
     /** The cluster version, as far as group 1's log is known to be committed. */
     private static int version(NodeStorage storage, GroupLog first) {
         int version = storage.first().state().clusterVersion();
@@ -239,10 +255,11 @@ public final class SoleSurvivor {
      * The journal records that make this node the only member of each group. Groups in which it
      * already is the only member are skipped.
      *
+     * @param before what group 1 commits right before the new membership
      * @param commands what group 1 commits right after the new membership
      */
     static List<GroupAppend> records(
-            List<GroupLog> logs, Members soleMember, List<Bytes> commands) {
+            List<GroupLog> logs, Members soleMember, List<Bytes> before, List<Bytes> commands) {
         List<GroupAppend> appends = new ArrayList<>();
         NodeId self = soleMember.ids().first();
         for (GroupLog log : logs) {
@@ -258,11 +275,12 @@ public final class SoleSurvivor {
             boolean hasHole = log.found.hole().isPresent();
             if (!hasHole && now.ids().equals(alone.ids()) && now.epoch() >= alone.epoch()) continue;
             long next = last(log.found).index() + 1;
+            List<Bytes> preceding = log.group.isFirst() ? before : List.of();
             List<Bytes> following = log.group.isFirst() ? commands : List.of();
             var records =
                     new ArrayList<>(
                             ForcedMembership.records(
-                                    own, log.engine, log.found, alone, next, following));
+                                    own, log.engine, log.found, alone, next, preceding, following));
             if (hasHole) records.add(new JournalRecord.Repaired());
             appends.add(new GroupAppend(log.group, records));
         }
@@ -368,17 +386,20 @@ public final class SoleSurvivor {
                             + " its disk");
         }
         Directory directory = storage.roster().directory();
+        boolean isAlone = members(found).ids().size() == 1;
         // The only member may have a hole, or a group that an earlier run has recorded as lost.
         boolean needsNoOthers =
-                members(found).ids().size() == 1
-                        && (found.hole().isPresent() || directory.replicaSets().isEmpty());
+                isAlone && (found.hole().isPresent() || directory.replicaSets().isEmpty());
         if (!needsNoOthers
                 && (directory.hasPlacedGroups()
                         || (directory.usesPlacement() && !directory.rings().isEmpty()))) {
             throw new StartupException(
-                    "the cluster uses placement, and the replicas on other nodes would be"
-                            + " lost: start all members that are left, and run 'kvctl placement"
-                            + " recover'");
+                    isAlone
+                            ? "this node is already the only member: start it as usual. If a placed"
+                                    + " group then has no leader, run 'kvctl placement recover'"
+                            : "the cluster uses placement, and the replicas on other nodes would"
+                                    + " be lost: start all members that are left, and run 'kvctl"
+                                    + " placement recover'");
         }
         if (found.base().index() > 0 || !found.tail().isEmpty()) return;
         if (found.hole().isEmpty()) throw noDataIn(storage.directory().path());

@@ -256,6 +256,13 @@ public sealed interface Command {
      */
     record RecordLosses(List<KeyspaceLoss> losses) implements Internal {}
 
+    /**
+     * Gives group 1 an encoded keyspace directory that entries had made which a damaged journal has
+     * lost. It has no effect unless that directory is the newer one. Only {@code --sole-survivor}
+     * writes it, into the log of the only member, so it needs no cluster version.
+     */
+    record AdoptDirectory(Bytes directory) implements Internal {}
+
     /** Changes where groups live. Exists since {@link ClusterVersion#WITH_PLACEMENT}. */
     record ChangePlacement(PlacementChange change) implements Internal {}
 

@@ -69,6 +69,7 @@ public final class CommandCodec {
     private static final int LOAD = 53;
     private static final int CREATE_PARTITIONED_KEYSPACE = 54;
     private static final int RECORD_LOSSES = 55;
+    private static final int ADOPT_DIRECTORY = 57;
     private static final int BEGIN_HISTORY = 60;
     private static final int SET_HISTORY_ID = 61;
     private static final int RECORD_REVISION = 62;
@@ -160,6 +161,8 @@ public final class CommandCodec {
             case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES));
             case Command.RecordLosses(List<KeyspaceLoss> losses) ->
                     head(to, RECORD_LOSSES).list(losses, loss -> loss.write(to));
+            case Command.AdoptDirectory(Bytes directory) ->
+                    head(to, ADOPT_DIRECTORY).sized(directory);
             case Command.SetSites(Sites sites) -> sites.write(head(to, SET_SITES));
             case Command.ChangePlacement(PlacementChange change) ->
                     change.write(head(to, CHANGE_PLACEMENT));
@@ -325,6 +328,7 @@ public final class CommandCodec {
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case RECORD_LOSSES ->
                     new Command.RecordLosses(reader.list(() -> KeyspaceLoss.read(reader)));
+            case ADOPT_DIRECTORY -> new Command.AdoptDirectory(reader.sized());
             case SET_SITES -> new Command.SetSites(Sites.read(reader));
             case CHANGE_PLACEMENT -> new Command.ChangePlacement(PlacementChange.read(reader));
             case ALTER_KEYSPACE -> alteration(reader, flags);

@@ -290,6 +290,7 @@ public final class Limits {
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
             case Command.RecordRevision _ -> Optional.of("clients cannot record revisions");
             case Command.RecordLosses _ -> Optional.of("clients cannot record losses");
+            case Command.AdoptDirectory _ -> Optional.of("clients cannot set the directory");
             case Command.SetSites _ -> Optional.of("clients cannot set sites");
             case Command.ChangePlacement _ -> Optional.of("clients cannot change the placement");
             case Command.BeginHistory _ -> Optional.of("clients cannot begin a history");

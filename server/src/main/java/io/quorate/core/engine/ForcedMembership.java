@@ -25,6 +25,18 @@ public final class ForcedMembership {
             Members members,
             long index,
             List<Bytes> commands) {
+        return records(self, engine, found, members, index, List.of(), commands);
+    }
+
+    /** The same, but the log gets the commands {@code preceding} at {@code index} first. */
+    public static List<JournalRecord> records(
+            NodeId self,
+            EngineKind engine,
+            RecoveredState found,
+            Members members,
+            long index,
+            List<Bytes> preceding,
+            List<Bytes> commands) {
         // The new term must also exceed the terms in the log. Those can be above the stored current
         // term, if a snapshot reached the disk before the new current term did.
         long highest = Math.max(found.hardState().round(), found.base().term());
@@ -40,7 +52,10 @@ public final class ForcedMembership {
         if (engine == EngineKind.PAXOS && found.acceptedRounds().learned() < base)
             records.add(new JournalRecord.Superseded(base));
         records.add(new JournalRecord.Truncated(index));
-        List<Entry> entries = new ArrayList<>(List.of(members.entry(term, index)));
+        List<Entry> entries = new ArrayList<>();
+        for (Bytes command : preceding)
+            entries.add(Entry.command(term, index + entries.size(), command));
+        entries.add(members.entry(term, index + entries.size()));
         for (Bytes command : commands)
             entries.add(Entry.command(term, index + entries.size(), command));
         records.add(new JournalRecord.Written(entries));

@@ -631,6 +631,8 @@ public final class KeyValueMachine {
                 directory.update(it -> LostGroups.afterLosses(it, losses));
                 yield LossLog.record(epoch, losses, digest, batch);
             }
+            case Command.AdoptDirectory adopt ->
+                    directory.adopt(adopt, members.now(), pending.revision());
             case Command.SetSites set -> directory.update(it -> it.withSites(set.sites()));
             case Command.ChangePlacement(PlacementChange change) ->
                     directory.changePlacement(change, members.now(), pending.revision());

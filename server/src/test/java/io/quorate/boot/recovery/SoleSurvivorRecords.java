@@ -28,7 +28,7 @@ public final class SoleSurvivorRecords {
         try {
             Members alone =
                     SoleSurvivor.soleMember(self, logs.getFirst(), stateEpoch, PromotionState.NONE);
-            List<GroupAppend> records = SoleSurvivor.records(logs, alone, List.of());
+            List<GroupAppend> records = SoleSurvivor.records(logs, alone, List.of(), List.of());
             if (!records.isEmpty()) journal.write(records);
 
         } catch (StartupException | IOException refused) {

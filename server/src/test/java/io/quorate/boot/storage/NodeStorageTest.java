@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.NodeFlags;
 import io.quorate.boot.config.KvdConfig;
@@ -25,6 +27,7 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.command.Usage;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
@@ -278,6 +281,42 @@ final class NodeStorageTest {
         for (Entry entry : storage.first().recovered().tail())
             assertTrue(state.apply(List.of(entry)).isPresent());
         return state;
+    }
+
+    @Test
+    void aSoleSurvivorKeepsTheDirectoryWhoseEntriesLieBehindAHole() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        start("n1", storage -> append(storage, Entry.command(4, 4, Bytes.utf8("the damaged"))));
+        start("n1", storage -> append(storage, Entry.noOp(4, 5)));
+        KeyspaceLocation ring = ringOn(new NodeId("n1"));
+        var carts =
+                new Keyspace(
+                        2,
+                        "carts",
+                        1,
+                        Keyspace.Replication.QUORUM,
+                        KeyspaceLimits.NONE,
+                        Usage.NONE,
+                        Keyspace.Stage.LIVE);
+        new RosterFile(Directory.EMPTY.with(carts, ring.route()), 0).write(directory.resolve("n1"));
+        try (Stream<Path> files = Files.list(directory.resolve("n1").resolve("journal"))) {
+            for (Path file : files.toList())
+                Files.writeString(
+                        file,
+                        Files.readString(file, ISO_8859_1).replace("the damaged", "The damaged"),
+                        ISO_8859_1);
+        }
+
+        survive();
+
+        start(
+                "n1",
+                storage -> {
+                    KeyValueMachine state = applyTail(storage);
+                    assertEquals(Optional.of(carts), state.keyspaces().named("carts"));
+                    assertTrue(
+                            state.directory().version() > storage.roster().directory().version());
+                });
     }
 
     /** The power failed when a snapshot was durable, and the term that came with it was not. */

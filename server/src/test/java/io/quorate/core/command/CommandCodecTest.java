@@ -119,6 +119,7 @@ class CommandCodecTest {
                     new Command.Compact(1),
                     new Command.SkipRevisions(302),
                     new Command.RecordRevision("shop", 302),
+                    new Command.AdoptDirectory(Bytes.utf8("directory")),
                     new Command.Terminate(
                             new GroupId(3), new Termination(1, new TreeSet<>(List.of(7L))), true),
                     new Command.HoldHistory(2, -7, true),
@@ -319,7 +320,7 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && (at == 1 ? b <= 56 || (b >= 60 && b <= 63) : b <= 31))
+                    } else if (at > 0 && (at == 1 ? b <= 57 || (b >= 60 && b <= 63) : b <= 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }

@@ -226,7 +226,7 @@ public final class StateModel {
             case Command.SetZones(Zones zones) -> keyspaces.directory().zonesAre(zones);
             case Command.ChangePlacement(PlacementChange change) ->
                     keyspaces.directory().changed(change);
-            case Command.RecordLosses _ -> {}
+            case Command.RecordLosses _, Command.AdoptDirectory _ -> {}
             case Command.SetSites(Sites sites) -> keyspaces.directory().sitesAre(sites);
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);

@@ -3,6 +3,8 @@ package io.quorate.core.state.table;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Route;
@@ -111,6 +113,37 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         if (outcome instanceof Outcome.OfKeyspace altered)
             set(now().altered(altered.keyspace(), command.target()));
         return outcome;
+    }
+
+    /**
+     * Takes over a newer directory, and deletes and lists keyspaces to match it. The revision
+     * stays, because the lost entries have used the next ones.
+     */
+    public Outcome adopt(Command.AdoptDirectory command, Members cluster, long revision) {
+        Directory newer = Directory.decode(command.directory());
+        if (newer.version() <= now().version()) return new Outcome.Nothing();
+        for (KeyspaceLocation old : now().locations()) {
+            int id = old.keyspace().id();
+            if (newer.locations().stream().noneMatch(its -> its.keyspace().id() == id))
+                delete(new Command.DeleteKeyspace(id), cluster, revision, () -> revision);
+        }
+        for (KeyspaceLocation location : newer.locations())
+            keyspaces.adopt(whole(newer.allOf(location)), revision);
+        set(newer);
+        return new Outcome.Nothing();
+    }
+
+    /** A keyspace as group 1 lists it. Each of its partitions has only a share of its limits. */
+    private static Keyspace whole(List<KeyspaceLocation> parts) {
+        List<KeyspaceLimits> shares = parts.stream().map(its -> its.keyspace().limits()).toList();
+        return parts.getFirst()
+                .keyspace()
+                .with(
+                        new KeyspaceLimits(
+                                shares.stream().mapToLong(KeyspaceLimits::keysMax).sum(),
+                                shares.stream().mapToLong(KeyspaceLimits::bytesMax).sum(),
+                                shares.getFirst().valueBytesMax(),
+                                shares.stream().mapToLong(KeyspaceLimits::historyBytesMax).sum()));
     }
 
     /** Changes the keyspace directory, without raising the revision or returning a result. */

@@ -198,6 +198,20 @@ public final class KeyspaceTable implements StateTable {
         return changed(keyspace, revision);
     }
 
+    /**
+     * Lists a keyspace whose creation is lost from the log. An older keyspace with its name must
+     * have been deleted by the lost entries, and is deleted again.
+     */
+    void adopt(Keyspace keyspace, long revision) {
+        if (find(keyspace.id()).isPresent()) return;
+        changedNames
+                .getOrDefault(keyspace.name(), Optional.ofNullable(names.get(keyspace.name())))
+                .ifPresent(older -> delete(new Command.DeleteKeyspace(older), () -> revision));
+        pendingLast = Math.max(pendingLast, keyspace.id());
+        changedNames.put(keyspace.name(), Optional.of(keyspace.id()));
+        changed(keyspace, revision);
+    }
+
     /** Counts the keyspaces, including deleted ones that still have rows. */
     private int count() {
         int count = keyspaces.size();

@@ -79,6 +79,48 @@ final class DirectoryTableTest {
     }
 
     @Test
+    void anAdoptedDirectoryCreatesAndDeletesTheKeyspacesOfLostEntries() {
+        create("gone");
+        create("again");
+        create("kept");
+        apply(
+                new Command.CreateKeyspace(
+                        "moved", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE));
+        var older = new Command.AdoptDirectory(state.directory().encode());
+        var ahead = new DirectoryTableTest();
+        List.of("gone", "again", "kept").forEach(ahead::create);
+        ahead.apply(
+                new Command.CreateKeyspace(
+                        "moved", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE));
+        for (String name : List.of("gone", "again", "moved"))
+            ahead.apply(
+                    new Command.DeleteKeyspace(
+                            ahead.state.keyspaces().named(name).orElseThrow().id()));
+        List.of("again", "moved").forEach(ahead::create);
+        var limited =
+                new Command.CreateKeyspace(
+                        "users", Keyspace.Replication.CONSENSUS, new KeyspaceLimits(5, 9, 3, 0));
+        var group =
+                Route.InGroup.placedOn(EngineKind.RAFT, 1, List.of(new NodeId("n1")), List.of());
+        ahead.apply(new Command.CreatePartitionedKeyspace(limited, 0, List.of(group, group)));
+        long revision = state.revision();
+
+        apply(new Command.AdoptDirectory(ahead.state.directory().encode()));
+        apply(older);
+
+        var restarted = new KeyValueMachine(store);
+        assertEquals(ahead.state.directory(), restarted.directory());
+        assertEquals(ahead.state.keyspaces().all(), restarted.keyspaces().all());
+        assertEquals(ahead.state.keyspaces().named("again"), state.keyspaces().named("again"));
+        assertEquals(revision, state.revision());
+        create("next");
+        ahead.create("next");
+        assertEquals(
+                ahead.state.keyspaces().named("next").map(Keyspace::id),
+                state.keyspaces().named("next").map(Keyspace::id));
+    }
+
+    @Test
     void theDigestCoversTheDirectoryAndTheRowsOfAFoundedGroup() {
         create("orders");
         assertTrue(state.beginEpoch(7, Members.NONE, 0));
