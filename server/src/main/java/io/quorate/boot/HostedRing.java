@@ -88,7 +88,7 @@ final class HostedRing extends HostedReplica {
 
     @Override
     boolean canServe() {
-        if (repair.isDamaged()) return false;
+        if (repair.isDamaged() || replica.status().awaitsRecovery()) return false;
         if (node.peers().isRemoved()) return false;
         RingSettings settings = replica.ring().settings();
         long up = stats().replicasUp(node.loop().scheduler().dead());

@@ -16,8 +16,8 @@ import java.time.Duration;
 
 /**
  * Repairs a ring's damaged store: salvages its rows, restarts the node on them, and deletes the
- * damaged files once the replica has merged the others. A sole copy stays as it is, because it
- * would serve its lost rows as absent. Runs on the event loop.
+ * damaged files once the replica has merged the others. If none of those is complete, the files
+ * stay until the operator accepts the loss. Runs on the event loop.
  */
 final class RingRepair {
 
@@ -69,7 +69,7 @@ final class RingRepair {
                         store.damage().orElseThrow(),
                         NodeEvents.DAMAGE_ADVICE);
             isReported = true;
-            if (nowNanos >= nextAttemptNanos && hasOtherCopy()) salvage();
+            if (nowNanos >= nextAttemptNanos) salvage();
         } else if (keepsDamaged && !isMerging()) {
             keepsDamaged = false;
             work.submit(
@@ -84,10 +84,6 @@ final class RingRepair {
     private boolean isMerging() {
         ReplicaCondition condition = replica.status().condition();
         return condition != ReplicaCondition.SERVING && condition != ReplicaCondition.OUTSIDE;
-    }
-
-    private boolean hasOtherCopy() {
-        return replica.ring().readers().stream().anyMatch(its -> !its.equals(node.config().id()));
     }
 
     private void salvage() {

@@ -79,6 +79,7 @@ final class FinalPhase {
         }
         switch (world.swarm().diskLosses()) {
             case SURVIVABLE -> {
+                groups.rings().forEach(ring -> ring.acceptLosses(cluster));
                 if (groups.haveRingFeatures()
                         || groups.placement().isPresent()
                         || random.nextInt(RUNS_PER_SOLE_SURVIVOR) > 0) checkLiveness();

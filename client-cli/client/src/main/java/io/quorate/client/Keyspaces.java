@@ -541,7 +541,8 @@ public final class Keyspaces {
                 List.copyOf(response.getGivenUpList()),
                 List.copyOf(response.getRemainingList()),
                 List.copyOf(response.getAwaitedList()),
-                List.copyOf(response.getLostGroupsList()));
+                List.copyOf(response.getLostGroupsList()),
+                response.getIncomplete());
     }
 
     private <Q extends MessageLite> KeyspaceState change(

@@ -11,18 +11,21 @@ import java.util.List;
  *     until they are back or removed
  * @param lostGroups the groups of a consensus keyspace that have lost all replicas, and begin again
  *     empty
+ * @param incomplete whether every replica of a quorum keyspace has lost data. The keys that none of
+ *     them has become absent
  */
 public record RecoveryResult(
         Header header,
         List<String> givenUp,
         List<String> remaining,
         List<String> awaited,
-        List<Integer> lostGroups)
+        List<Integer> lostGroups,
+        boolean incomplete)
         implements CallResult {
 
     /** The result for a quorum keyspace. */
     public RecoveryResult(
             Header header, List<String> givenUp, List<String> remaining, List<String> awaited) {
-        this(header, givenUp, remaining, awaited, List.of());
+        this(header, givenUp, remaining, awaited, List.of(), false);
     }
 }

@@ -22,11 +22,13 @@ import java.util.concurrent.locks.LockSupport;
             "",
             "A quorum keyspace waits for a removed replica if no other one is known to have its",
             "keys. Start that node again if its disk exists. Otherwise give it up with this",
-            "command.",
+            "command. It also waits if all its replicas have lost data, as by damaged stores. It",
+            "then goes on with the keys that are left, and the damaged files are deleted.",
             "",
             "A placed keyspace or a partition that has lost all its replicas serves nothing. This",
             "command begins it again, empty, with the limits of its creation. Its leases, watches",
             "and sessions end. To go on from a backup instead, delete the keyspace and restore it.",
+            "A group whose stores are all damaged can be deleted only after this command.",
             "",
             "Without --accept-data-loss the command only says what may be lost, and the exit code",
             "is then 1 if there is something to give up.",
@@ -53,9 +55,9 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
         if (accepts) awaitService(client, result.lostGroups());
         if (wantsJson()) printJson(json -> fields(json, result));
         else print(result, streams());
-        return accepts || (result.givenUp().isEmpty() && result.lostGroups().isEmpty())
-                ? ExitCode.DONE
-                : ExitCode.NOT_FOUND_OR_REFUSED;
+        boolean losesNothing =
+                result.givenUp().isEmpty() && result.lostGroups().isEmpty() && !result.incomplete();
+        return accepts || losesNothing ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     /** Waits until the groups that have begun again answer. A member may not know that at once. */
@@ -83,6 +85,11 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
     private void print(RecoveryResult result, Streams streams) throws IOException {
         if (!result.lostGroups().isEmpty()) {
             printLostGroups(result.lostGroups(), streams);
+        } else if (result.incomplete() && result.givenUp().isEmpty()) {
+            streams.line(
+                    "Every replica of %s has lost data. The keys that none of them has %s absent."
+                            .formatted(name, accepts ? "are now" : "would become"));
+            if (!accepts) streams.line("Nothing was changed. To go on, add --accept-data-loss.");
         } else if (result.givenUp().isEmpty()) {
             streams.line(name + " waits for no removed replica that is down.");
         } else {
@@ -111,6 +118,7 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
                 .field("remaining", result.remaining())
                 .field("awaited", result.awaited());
         if (!result.lostGroups().isEmpty()) json.numbers("lost_groups", result.lostGroups());
+        if (result.incomplete()) json.field("incomplete", true);
         json.header(result.header());
     }
 }

@@ -127,6 +127,20 @@ final class ClusterSurvey {
         return new RingAvailability(ring, up(), serving);
     }
 
+    /** Whether each of these nodes has reported that its store of a group is damaged. */
+    boolean areAllDamaged(Set<NodeId> nodes, GroupId id) {
+        return !nodes.isEmpty() && where(id, Group::getDamaged).containsAll(nodes);
+    }
+
+    boolean isServed(GroupId ring) {
+        return !where(its -> its.getServingRingsList().contains(ring.value())).isEmpty();
+    }
+
+    /** Whether a replica of a ring has merged all holders, and found none complete. */
+    boolean isIncomplete(GroupId ring) {
+        return !where(its -> its.getIncompleteRingsList().contains(ring.value())).isEmpty();
+    }
+
     private SortedSet<NodeId> up() {
         return where(response -> !response.getCannotWrite());
     }

@@ -26,32 +26,36 @@ import io.quorate.v1.RecoverKeyspaceResponse;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Begins the lost groups of a placed or partitioned keyspace again, empty, at the leader of group
- * 1. It never gives up a group of which a member still has a replica. Runs on the event loop.
+ * Begins the lost groups of a keyspace again, empty, at the leader of group 1. It never gives up a
+ * group of which a member may still have an undamaged replica. Runs on the event loop.
  */
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
+
+    /** Whether a keyspace is placed, or has a group on all members that none can repair. */
+    boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
+        return home.placed().isPresent() || isDamagedEverywhere(home, survey);
+    }
 
     /** Throws a gRPC error if the groups cannot begin again, or another command keeps more. */
     void recover(
             KeyspaceLocation home,
             boolean acceptsLoss,
-            Set<NodeId> up,
+            ClusterSurvey survey,
             StreamObserver<RecoverKeyspaceResponse> call) {
-        if (home.isDeleting()) throw KeyspaceErrors.deleted();
-        Members cluster = first.state().members().orElse(Members.NONE);
+        Members cluster = cluster();
         var response = RecoverKeyspaceResponse.newBuilder();
         List<KeyspaceLocation> lost = new ArrayList<>();
         var awaited = new TreeSet<NodeId>();
         for (KeyspaceLocation location : first.state().directory().allOf(home)) {
-            ReplicaSet set = location.placed().orElseThrow();
-            if (set.hasNoReplicaIn(cluster)) {
+            ReplicaSet set = replicasOf(location);
+            if (isDamagedEverywhere(location, survey)
+                    || (set.hasNoReplicaIn(cluster) && !home.isDeleting())) {
                 lost.add(location);
                 response.addLostGroups(location.group().value());
-            } else if (set.hasNoMajorityIn(cluster)) {
+            } else if (set.hasNoMajorityIn(cluster) && !home.isDeleting()) {
                 throw ApiError.UNFIT_CHANGE.notDone(
                         "group "
                                 + location.group().value()
@@ -61,22 +65,51 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
                 awaited.addAll(set.nodes());
             }
         }
-        awaited.removeIf(node -> up.contains(node) || cluster.isRemoved(node));
+        if (home.isDeleting() && lost.isEmpty()) throw KeyspaceErrors.deleted();
+        awaited.removeIf(node -> survey.responders().contains(node) || cluster.isRemoved(node));
         response.addAllAwaited(GroupsService.names(awaited));
-        propose(acceptsLoss ? plan(lost) : List.of(), response, call);
+        propose(acceptsLoss ? plan(lost) : List.of(), 0, response, call);
     }
 
-    /** A group gets as many of its copies as it can. The planner adds the others later. */
-    private List<PlacementChange.Recreate> plan(List<KeyspaceLocation> lost) {
+    private Members cluster() {
+        return first.state().members().orElse(Members.NONE);
+    }
+
+    /** A group's replica set. For a group on all members, the one that it gets when placed. */
+    private ReplicaSet replicasOf(KeyspaceLocation location) {
+        int copies = Math.min(cluster().voters().size(), ReplicaSet.COPIES_MAX);
+        return location.placed().orElseGet(() -> ReplicaSet.of(copies, cluster()));
+    }
+
+    private boolean isDamagedEverywhere(KeyspaceLocation location, ClusterSurvey survey) {
+        var holders = new TreeSet<>(replicasOf(location).nodes());
+        holders.retainAll(cluster().ids());
+        return survey.areAllDamaged(holders, location.group());
+    }
+
+    /**
+     * A group gets as many of its copies as it can. The planner adds the others later. A damaged
+     * group is first marked as lost, which is all that a deletion under way needs.
+     */
+    private List<PlacementChange> plan(List<KeyspaceLocation> lost) {
         int version = ClusterVersion.WITH_SAFE_RECOVERY;
         if (!lost.isEmpty() && first.state().clusterVersion() < version)
             throw GrpcErrors.unsupported(
                     ClusterVersion.neededFor("the recovery of a lost group", version)
                             + "; not done");
-        List<PlacementChange.Recreate> changes = new ArrayList<>();
+        List<PlacementChange> changes = new ArrayList<>();
         List<NodeId> reserved = new ArrayList<>();
         for (KeyspaceLocation location : lost) {
-            ReplicaSet set = location.placed().orElseThrow();
+            ReplicaSet set = replicasOf(location);
+            if (location.placed().isEmpty())
+                changes.add(
+                        new PlacementChange.SetCopies(
+                                location.group(), set.copies(), cluster().ids()));
+            if (!set.hasNoReplicaIn(cluster())) {
+                changes.add(new PlacementChange.MarkLost(location.group(), set.moves()));
+                set = set.lost();
+            }
+            if (location.isDeleting()) continue;
             Founders founders =
                     Founders.choose(localGroups.placement().clusterState(), set.copies(), reserved);
             if (founders.voters().isEmpty())
@@ -97,42 +130,50 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return changes;
     }
 
+    /** Proposes the changes from an index on. One that no longer fits has no effect. */
     private void propose(
-            List<PlacementChange.Recreate> changes,
+            List<PlacementChange> changes,
+            int index,
             RecoverKeyspaceResponse.Builder response,
             StreamObserver<RecoverKeyspaceResponse> call) {
-        if (changes.isEmpty()) {
+        if (index == changes.size()) {
             response.setHeader(context.headers().ofChange(first.position()));
             Responses.send(call, response.build());
             return;
         }
-        GroupId group = changes.getFirst().group();
+        PlacementChange change = changes.get(index);
         var next =
                 new WriteCallback() {
                     @Override
                     public void done(Outcome outcome, ReplicaPosition position) {
-                        if (isLost(group)) failed(new Failure.ChangeInProgress());
-                        else propose(changes.subList(1, changes.size()), response, call);
+                        if (isInEffect(change)) propose(changes, index + 1, response, call);
+                        else failed(new Failure.ChangeInProgress());
                     }
 
                     @Override
                     public void failed(Failure failure) {
-                        boolean isFirst = changes.size() == response.getLostGroupsCount();
                         var partly =
                                 new Failure.OutcomeUnknown("only some groups have begun again");
-                        Responses.fail(call, context.failures().of(isFirst ? failure : partly));
+                        Responses.fail(call, context.failures().of(index == 0 ? failure : partly));
                     }
                 };
-        var command = new Command.ChangePlacement(changes.getFirst());
+        var command = new Command.ChangePlacement(change);
         first.mailbox().post(new ReplicaInput.Write(CommandCodec.encode(command), next));
     }
 
+    private boolean isInEffect(PlacementChange change) {
+        return switch (change) {
+            case PlacementChange.MarkLost mark -> isLost(mark.group());
+            case PlacementChange.Recreate recreate -> !isLost(recreate.group());
+            case PlacementChange _ -> true;
+        };
+    }
+
     private boolean isLost(GroupId group) {
-        Members cluster = first.state().members().orElse(Members.NONE);
         return first.state()
                 .directory()
                 .replicasOf(group)
-                .filter(set -> set.hasNoReplicaIn(cluster))
+                .filter(set -> set.hasNoReplicaIn(cluster()))
                 .isPresent();
     }
 }

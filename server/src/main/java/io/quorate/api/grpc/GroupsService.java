@@ -9,6 +9,7 @@ import io.quorate.core.directory.GroupAvailability;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.MembershipSync;
 import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.GrpcPeers;
@@ -43,8 +44,11 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
                 response.addGroups(describe(group, first.engineView().members()));
         }
         for (ServedRing ring : localGroups.rings().get()) {
-            if (ring.status().get().condition() == ReplicaCondition.SERVING
-                    && permit.sees(ring.id())) response.addServingRings(ring.id().value());
+            if (!permit.sees(ring.id())) continue;
+            RingStatus status = ring.status().get();
+            if (status.condition() == ReplicaCondition.SERVING)
+                response.addServingRings(ring.id().value());
+            if (status.awaitsRecovery()) response.addIncompleteRings(ring.id().value());
         }
         return response.setCannotWrite(!localGroups.scheduler().canWrite())
                 .setTakesPlainPeers(localGroups.takesPlainPeers())
@@ -69,6 +73,7 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
                 .addAllVoters(names(members.voters()))
                 .addAllJointVoters(names(jointVoters(members)))
                 .setWriteQuorum(members.writeQuorum())
+                .setDamaged(group.state().damage().isPresent())
                 .setWhyBehind(
                         home.flatMap(KeyspaceLocation::placed).isPresent()
                                 ? ""

@@ -14,7 +14,6 @@ import io.quorate.call.Observers;
 import io.quorate.call.Requests;
 import io.quorate.call.SessionTokenState;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
@@ -46,7 +45,6 @@ import io.quorate.v1.RequestContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -327,23 +325,20 @@ record KeyspacesService(
         group.failures().requireFirstGroup();
         Requests.check(Keyspaces.whyInvalidName(request.getName()));
         served.requireLeader(group.failures());
-        Runnable survey =
-                () ->
-                        surveyor.survey(
-                                responses, it -> recover(request, it.responders(), responses));
+        Runnable survey = () -> surveyor.survey(responses, it -> recover(request, it, responses));
         group.names().catchUp(responses, survey);
     }
 
     private void recover(
             RecoverKeyspaceRequest request,
-            Set<NodeId> up,
+            ClusterSurvey survey,
             StreamObserver<RecoverKeyspaceResponse> responses) {
         String name = request.getName();
         Optional<KeyspaceLocation> home = served.state().directory().named(name);
-        if (home.flatMap(KeyspaceLocation::placed).isPresent())
-            groupRecovery.recover(home.get(), request.getAcceptDataLoss(), up, responses);
+        if (home.filter(its -> groupRecovery.mayRecover(its, survey)).isPresent())
+            groupRecovery.recover(home.get(), request.getAcceptDataLoss(), survey, responses);
         else if (home.flatMap(KeyspaceLocation::ring).isPresent())
-            ringRecovery.recover(home.get(), request.getAcceptDataLoss(), up, responses);
+            ringRecovery.recover(home.get(), request.getAcceptDataLoss(), survey, responses);
         else if (served.state().keyspaces().named(name).isEmpty())
             throw KeyspaceErrors.notFound(name);
         else

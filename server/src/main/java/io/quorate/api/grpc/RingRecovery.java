@@ -2,6 +2,7 @@ package io.quorate.api.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
+import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
@@ -22,9 +23,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys.
- * Recovery makes the keyspace give up on the replicas that do not respond. Only an operator may
- * request it; a replica never starts it. Runs on the event loop of group 1's leader.
+ * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys, or
+ * whose replicas have all lost data. The keyspace goes on with what the responding ones have. Only
+ * an operator may request it; a replica never starts it. Runs on the event loop of group 1's
+ * leader.
  */
 record RingRecovery(GroupContext context, ServedGroup first) {
 
@@ -32,9 +34,10 @@ record RingRecovery(GroupContext context, ServedGroup first) {
     void recover(
             KeyspaceLocation home,
             boolean acceptsLoss,
-            Set<NodeId> up,
+            ClusterSurvey survey,
             StreamObserver<RecoverKeyspaceResponse> call) {
         Ring ring = home.ring().orElseThrow();
+        Set<NodeId> up = survey.responders();
         List<NodeId> silent = absent(ring.at(Ring.Stage.LEAVING), up);
         List<NodeId> remaining = ring.holders().stream().filter(up::contains).toList();
         var response =
@@ -42,7 +45,21 @@ record RingRecovery(GroupContext context, ServedGroup first) {
                         .addAllGivenUp(GroupsService.names(silent))
                         .addAllRemaining(GroupsService.names(remaining))
                         .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
-        propose(acceptsLoss ? plan(home, silent) : List.of(), response, call);
+        response.setIncomplete(survey.isIncomplete(home.group()));
+        // The holders that remain may turn out to be incomplete.
+        boolean mayBeIncomplete =
+                response.getIncomplete() || (!silent.isEmpty() && !survey.isServed(home.group()));
+        List<Command> commands = plan(home, silent);
+        int version = ClusterVersion.WITH_SAFE_RECOVERY;
+        if (mayBeIncomplete && first.state().clusterVersion() >= version) {
+            if (commands.isEmpty()) commands.add(new Command.BeginHistory());
+            commands.add(1, new Command.ChangeRing(home.group(), new RingChange.Recover()));
+        } else if (response.getIncomplete() && silent.isEmpty()) {
+            throw GrpcErrors.unsupported(
+                    ClusterVersion.neededFor("the recovery of incomplete replicas", version)
+                            + "; not done");
+        }
+        propose(acceptsLoss ? commands : List.of(), response, call);
     }
 
     private static List<NodeId> absent(List<NodeId> nodes, Set<NodeId> up) {

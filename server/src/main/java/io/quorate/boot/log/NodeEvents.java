@@ -32,8 +32,8 @@ public final class NodeEvents implements ReplicaObserver {
     /** What follows from a damaged store, and the way out if nobody can repair it. */
     public static final String DAMAGE_ADVICE =
             "This replica serves nothing until another one has repaired it. If there is no other"
-                    + " copy, restore a backup (--restore-from): see 'A damaged store' in"
-                    + " docs/operators/corruption.md";
+                    + " copy, restore a backup (--restore-from), or accept the loss with 'kvctl"
+                    + " keyspace recover': see 'A damaged store' in docs/operators/corruption.md";
 
     private final GroupId group;
     private final EngineKind engine;

@@ -144,7 +144,13 @@ public final class SoleSurvivor {
         var losses = new SurvivorLosses(self, directory, lastEntries, lost, affected);
         if (!affected.isEmpty()) announce.accept(headline(self, before));
         losses.lines().forEach(line -> announce.accept("  " + line));
-        List<Command> record = beginsEpoch && recordsLosses ? losses.commands() : List.of();
+        List<Command> record = new ArrayList<>();
+        if (beginsEpoch && recordsLosses) {
+            // A ring that had other members may be ahead of this directory, and is left alone.
+            if (first.found.hole().isPresent() && before.ids().size() == 1)
+                record.addAll(losses.ringRecoveries());
+            record.addAll(losses.commands());
+        }
         List<GroupAppend> appends =
                 records(
                         logs,

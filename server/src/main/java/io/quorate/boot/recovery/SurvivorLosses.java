@@ -1,6 +1,7 @@
 package io.quorate.boot.recovery;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.KeyspaceLoss.Extent;
@@ -90,6 +91,14 @@ record SurvivorLosses(
                     .ifPresent(mark -> commands.add(new Command.ChangePlacement(mark)));
         commands.add(new Command.RecordLosses(groups.stream().map(this::lossOf).toList()));
         return commands;
+    }
+
+    /** The commands that let each ring go on without what a hole in the journal has cost it. */
+    List<Command> ringRecoveries() {
+        return directory.locations().stream()
+                .filter(location -> location.ring().isPresent())
+                .<Command>map(its -> new Command.ChangeRing(its.group(), new RingChange.Recover()))
+                .toList();
     }
 
     private KeyspaceLoss lossOf(GroupId group) {

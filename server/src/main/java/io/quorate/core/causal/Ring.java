@@ -55,14 +55,16 @@ public record Ring(
         /** A new, extra replica that is catching up. It counts toward W, but serves no reads. */
         ADDED,
         /** The replica is about to leave. It still counts toward W, but serves no reads. */
-        RETIRING;
+        RETIRING,
+        /** Like NEW, but the operator lets the replica serve even if no holder was complete. */
+        RECOVERING;
 
         public boolean isReplica() {
             return this != LEAVING && this != GONE;
         }
 
         boolean isJoining() {
-            return this == NEW || this == ADDED;
+            return this == NEW || this == ADDED || this == RECOVERING;
         }
     }
 
@@ -155,6 +157,7 @@ public record Ring(
                     with(withStage(seat, Stage.LEAVING::equals, Stage.GONE));
             case RingChange.Advance(long from) ->
                     from == version ? RingAlteration.advance(this, members, zones) : this;
+            case RingChange.Recover() -> with(seats.stream().map(Ring::recovering).toList());
             case RingChange.Adopt(Ring later) -> later.isNewerThan(this) ? later : this;
         };
     }
@@ -191,6 +194,10 @@ public record Ring(
     /** Chooses the nodes for this ring's copies. */
     public Placement placement(Zones zones) {
         return new Placement(zones, secret.at(0));
+    }
+
+    private static Seat recovering(Seat seat) {
+        return seat.stage.isReplica() ? new Seat(seat.node, Stage.RECOVERING) : seat;
     }
 
     private List<Seat> withStage(int seat, Predicate<Stage> from, Stage to) {
@@ -273,7 +280,8 @@ public record Ring(
 
     /** The replicas that reads are sent to. One that is still catching up declines them. */
     public List<NodeId> readers() {
-        return nodes(stage -> stage == Stage.NEW || stage == Stage.FULL);
+        return nodes(
+                stage -> stage == Stage.NEW || stage == Stage.FULL || stage == Stage.RECOVERING);
     }
 
     /**
@@ -288,6 +296,14 @@ public record Ring(
     /** The replicas that are still catching up. */
     public List<NodeId> joining() {
         return nodes(Stage::isJoining);
+    }
+
+    /**
+     * Whether a replica may serve what it has merged from incomplete holders. That needs the
+     * operator, who has either accepted the loss, or given up all holders that ever served.
+     */
+    public boolean acceptsLoss(int seat) {
+        return stage(seat) == Stage.RECOVERING || joining().equals(holders());
     }
 
     /** The nodes that hold rows: the replicas, and the nodes that are leaving. */

@@ -29,4 +29,10 @@ public sealed interface RingChange {
      * ring versions. This command exists since cluster version 7.
      */
     record Advance(long version) implements RingChange {}
+
+    /**
+     * The operator lets the replicas go on with the rows that they have, although all have lost
+     * some. This command exists since cluster version 10.
+     */
+    record Recover() implements RingChange {}
 }

@@ -14,6 +14,7 @@ public final class RingCodec {
     private static final int LEFT = 3;
     private static final int ADOPT = 4;
     private static final int ADVANCE = 5;
+    private static final int RECOVER = 6;
 
     /**
      * The first value in the encoding of a ring (replica set) whose quorums or replicas were ever
@@ -48,6 +49,7 @@ public final class RingCodec {
             case RingChange.Left(int seat) -> to.unsignedByte(LEFT).varint(seat);
             case RingChange.Adopt(Ring later) -> write(to.unsignedByte(ADOPT), later);
             case RingChange.Advance(long version) -> to.unsignedByte(ADVANCE).varint(version);
+            case RingChange.Recover() -> to.unsignedByte(RECOVER);
         }
     }
 
@@ -89,6 +91,7 @@ public final class RingCodec {
             case LEFT -> new RingChange.Left(from.intVarint());
             case ADOPT -> new RingChange.Adopt(ring(from));
             case ADVANCE -> new RingChange.Advance(from.varint());
+            case RECOVER -> new RingChange.Recover();
             default -> throw from.malformed("has the unknown change of a ring " + kind);
         };
     }

@@ -139,6 +139,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     public boolean isLostWithAllBut(Collection<NodeId> left) {
         return route instanceof Route.OnRing(Ring ring)
                 && Collections.disjoint(left, ring.at(Ring.Stage.FULL))
+                && Collections.disjoint(left, ring.at(Ring.Stage.RECOVERING))
                 && Collections.disjoint(left, ring.at(Ring.Stage.RETIRING));
     }
 

@@ -48,6 +48,11 @@ final class FullSync {
         return peer;
     }
 
+    /** The peer's version vector at the first page. */
+    DotSet seenAtStart() {
+        return seenAtStart;
+    }
+
     private void continueAt(Bytes key) {
         retryTimer.cancel();
         request = new RingMessage.FullSyncRequest(ctx.nextId(), key);

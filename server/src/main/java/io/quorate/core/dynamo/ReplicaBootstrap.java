@@ -7,6 +7,7 @@ import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.RingMetadata.DataState;
+import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingStatus;
 
 import java.util.List;
@@ -17,7 +18,8 @@ import java.util.TreeSet;
 /**
  * Bootstraps a replica that is new or has lost data. It runs a full sync with every peer, one at a
  * time, before it serves. The replica then has every acknowledged write that still exists on any
- * peer, even one written with W = 1.
+ * peer, even one written with W = 1. If no peer was complete, lost rows would pass for absent ones,
+ * so the replica waits for the operator.
  */
 final class ReplicaBootstrap {
 
@@ -31,6 +33,7 @@ final class ReplicaBootstrap {
 
     private Optional<FullSync> fullSync = Optional.empty();
     private boolean hasSyncedWithCompletePeer;
+    private boolean isLossLogged;
 
     ReplicaBootstrap(RingContext ctx) {
         this.ctx = ctx;
@@ -45,6 +48,15 @@ final class ReplicaBootstrap {
         return ctx.is(ReplicaCondition.SERVING) || hasSyncedWithCompletePeer;
     }
 
+    /** Whether this replica has merged all peers, and may not serve because none was complete. */
+    boolean awaitsRecovery() {
+        return hasMergedAll() && !hasSyncedWithCompletePeer && !ctx.ring().acceptsLoss(ctx.seat());
+    }
+
+    private boolean hasMergedAll() {
+        return isJoining() && syncedPeers.containsAll(ctx.peers());
+    }
+
     /** Stops serving requests, because this replica may have lost acknowledged writes. */
     void onDataLoss(String evidence) {
         RingMetadata metadata = ctx.buffer.metadata();
@@ -52,6 +64,7 @@ final class ReplicaBootstrap {
         ctx.buffer.change(isCorrupt ? metadata : metadata.with(new DataState.Incomplete()));
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
         restart();
+        ctx.peers().forEach(ctx.clockExchange::dropReport);
         ctx.count(RingStatus.Count.LOSSES);
         ctx.log("serves nothing until it has merged the other replicas, because " + evidence);
         ctx.clockExchange.exchangeSoon();
@@ -64,10 +77,12 @@ final class ReplicaBootstrap {
     void restart() {
         syncedPeers.clear();
         hasSyncedWithCompletePeer = false;
+        isLossLogged = false;
         fullSync.ifPresent(FullSync::giveUp);
     }
 
     void onReport(NodeId from, ClockReport its) {
+        if (its.isComplete() && awaitsRecovery()) syncedPeers.remove(from);
         if (!ctx.is(ReplicaCondition.SERVING) || !ctx.peers().contains(from)) return;
         ClockReport own = ctx.clockExchange.ownReport(from);
         if (!own.seen().covers(its.reportedByReceiver())) {
@@ -84,7 +99,10 @@ final class ReplicaBootstrap {
     void reconcile() {
         fullSync.filter(current -> !needsFullSync(current.peer())).ifPresent(FullSync::giveUp);
         if (isSyncing() || !ctx.acceptsRows()) return;
-        if (isJoining() && syncedPeers.containsAll(ctx.peers())) {
+        if (awaitsRecovery()) {
+            if (!isLossLogged) ctx.log("serves nothing, because " + RingRefusals.INCOMPLETE.why());
+            isLossLogged = true;
+        } else if (hasMergedAll()) {
             ctx.buffer.change(ctx.buffer.metadata().with(new DataState.Joined(ctx.seat())));
             ctx.log("has merged the other replicas, and serves");
         }
@@ -114,11 +132,14 @@ final class ReplicaBootstrap {
     }
 
     private void onEnded(NodeId peer, ClockReport atStart, FullSync.End end) {
+        // The peer may have lost data between its report and the sync.
+        boolean wasComplete =
+                atStart.isComplete() && fullSync.orElseThrow().seenAtStart().covers(atStart.seen());
         fullSync = Optional.empty();
         differing.remove(peer);
         if (end == FullSync.End.COMPLETE) {
             syncedPeers.add(peer);
-            hasSyncedWithCompletePeer |= atStart.isComplete();
+            hasSyncedWithCompletePeer |= wasComplete;
         }
         ctx.clockExchange.dropReport(peer);
         ctx.timers.defer(this::reconcile);

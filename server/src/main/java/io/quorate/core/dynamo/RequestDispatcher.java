@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 /** Validates client requests, and dispatches them to the read and write paths. */
 record RequestDispatcher(
         RingContext ctx,
+        ReplicaBootstrap bootstrap,
         ReadCoordinator reads,
         WriteForwarder forwarder,
         RepairCoordinator repairs) {
@@ -41,6 +42,8 @@ record RequestDispatcher(
         Optional<RingReply> refusal = whyInvalid(call, quorum).map(RingRefusals::invalid);
         if (refusal.isEmpty() && call instanceof Write write)
             refusal = whyUnsupported(write.mutation()).map(RingRefusals::unsupported);
+        if (refusal.isEmpty() && bootstrap.awaitsRecovery())
+            refusal = Optional.of(RingRefusals.INCOMPLETE);
         if (refusal.isPresent()) {
             callback.accept(refusal.get());
             return;

@@ -68,10 +68,10 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         readCoordinator = new ReadCoordinator(ctx, replicator);
         forwarder = new WriteForwarder(ctx);
         repairs = new RepairCoordinator(ctx);
-        dispatcher = new RequestDispatcher(ctx, readCoordinator, forwarder, repairs);
+        bootstrap = new ReplicaBootstrap(ctx);
+        dispatcher = new RequestDispatcher(ctx, bootstrap, readCoordinator, forwarder, repairs);
         writeCoordinator = new WriteCoordinator(ctx, replicator);
         deltaSync = new DeltaSync(ctx);
-        bootstrap = new ReplicaBootstrap(ctx);
         scrubber = new RowScrubber(ctx, bootstrap);
         peerRequests = new PeerRequestHandler(ctx, scrubber);
         gapCloser = new ClockGapCloser(ctx);
@@ -268,6 +268,10 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
 
     public RingStatus status() {
         return RingStatus.of(
-                ctx.buffer.durable(), ctx.condition(), ctx.clockExchange.status(), ctx.counts);
+                ctx.buffer.durable(),
+                ctx.condition(),
+                bootstrap.awaitsRecovery(),
+                ctx.clockExchange.status(),
+                ctx.counts);
     }
 }

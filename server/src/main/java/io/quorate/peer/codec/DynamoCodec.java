@@ -39,7 +39,8 @@ public final class DynamoCodec {
             case RingChange.Joined(int seat) -> RingPetition.newBuilder().setJoined(seat);
             case RingChange.Left(int seat) -> RingPetition.newBuilder().setLeft(seat);
             case RingChange.Advance(long version) -> RingPetition.newBuilder().setAdvance(version);
-            case RingChange.Adopt _ -> throw new InvariantViolation("only a leader adopts a ring");
+            case RingChange.Adopt _, RingChange.Recover _ ->
+                    throw new InvariantViolation("only a leader adopts or recovers a ring");
         };
     }
 

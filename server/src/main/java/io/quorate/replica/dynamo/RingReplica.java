@@ -108,7 +108,8 @@ public final class RingReplica implements GroupReplica {
         if (machine.isPresent() && !isDamaged) return machine.get().status();
         ReplicaCondition condition =
                 isDamaged ? ReplicaCondition.DAMAGED : ReplicaCondition.JOINING;
-        return RingStatus.of(readableMetadata(), condition, List.of(), Collections.emptyMap());
+        return RingStatus.of(
+                readableMetadata(), condition, false, List.of(), Collections.emptyMap());
     }
 
     private RingMetadata readableMetadata() {

@@ -70,6 +70,7 @@ public final class CatchUpCheck implements ReadCallback {
     }
 
     private static Progress of(RingStatus ring) {
+        if (ring.awaitsRecovery()) return Progress.UNAVAILABLE;
         List<RingStatus.Peer> peers = ring.peers();
         long reporting = peers.stream().filter(peer -> peer.condition().isPresent()).count();
         return switch (ring.condition()) {

@@ -157,7 +157,8 @@ final class NodeStatsTest {
         for (Count count : Count.values()) counts.put(count, count == Count.READ_REPAIRS ? 9L : 0);
         var peers = List.of(new RingStatus.Peer(N2, Optional.empty(), 8, false));
         var status =
-                new RingStatus(ring, ReplicaCondition.SERVING, 1, 2, 3, 4, 5, 6, 7, peers, counts);
+                new RingStatus(
+                        ring, ReplicaCondition.SERVING, false, 1, 2, 3, 4, 5, 6, 7, peers, counts);
         rings.add(new RingSample(new GroupId(101), "carts", status));
         assertEquals(2, read("quorum_keys_with_siblings{keyspace=\"carts\"}"));
         assertEquals(6, read("quorum_hints{keyspace=\"carts\"}"));

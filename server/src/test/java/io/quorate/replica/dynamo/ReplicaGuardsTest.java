@@ -169,7 +169,7 @@ class ReplicaGuardsTest extends ScriptedRingFixture {
         await(() -> a.status().condition() == ReplicaCondition.DAMAGED);
         time.advance(5);
         a.restart();
-        await(a::serves);
+        await(a::awaitsRecovery);
         assertTrue(a.clock().seen().covers(seen), "a lone replica gives up its clock");
     }
 }

@@ -138,6 +138,7 @@ class RingChangesTest extends RingFixture {
     void theOperatorCanGiveUpTheOnlyHolder() {
         RingNode last = removeTheOnlyHolderAndItsSuccessor();
         cluster.propose(new RingChange.Left(cluster.ring.seatOf(a.id).orElseThrow()));
+        cluster.propose(new RingChange.Recover());
         settle();
         assertEquals(List.of(), get(last, 1));
         assertTrue(cluster.ring.matchesVoters(cluster.members));

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.BudgetShare;
+import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMemory;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingStatus;
@@ -20,6 +23,8 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.sim.RingDisk;
 import io.quorate.replica.dynamo.sim.RingNode;
 import io.quorate.replica.journal.SegmentBacklog;
+import io.quorate.replica.node.CatchUpCheck;
+import io.quorate.replica.node.StartupGate.Progress;
 
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +81,87 @@ class RingDiskFaultsTest extends RingFixture {
         assertRefused(RingReply.Reason.TOO_FEW_REPLICAS, tryGet(a, 1));
         assertAllConvergeTo("milk");
         assertEquals(List.of("milk", "sole"), range(b, 1));
+    }
+
+    @Test
+    void aRepairedReplicaCatchesUpAfterAnotherRestartThatCutsItsLastEntry() {
+        put(a, 3, "milk");
+        findCorruption(a);
+        await(() -> !a.serves());
+        await(a::serves);
+        putKeys(b, 3, "cut");
+        a.crash();
+        a.disk.dropLastEntry();
+        a.start();
+        await(() -> CatchUpCheck.of(a.status(), true) == Progress.CAUGHT_UP);
+        assertEquals(List.of("milk", "cut"), range(a, 1));
+    }
+
+    @Test
+    void aRowThatAllReplicasHaveLostIsAbsentOnlyOnceTheOperatorAcceptsThat() {
+        put(a, 3, "milk");
+        putKeys(a, 3, "intact");
+        cluster.loss = (_, _, _) -> true;
+        for (RingNode replica : cluster.replicas()) findCorruption(replica);
+        cluster.heal();
+        awaitsTheOperator(a);
+    }
+
+    @Test
+    void aSoleReplicaThatHasLostARowWaitsForTheOperator() {
+        loseARowOfASoleReplica();
+        awaitsTheOperator(a);
+    }
+
+    @Test
+    void aNewcomerDoesNotTakeTheRowsOfAnIncompleteLeaverForAll() {
+        loseARowOfASoleReplica();
+        cluster.replace(a);
+        settle();
+        awaitsTheOperator(cluster.replicas().getFirst());
+    }
+
+    /** Only b merges c while c is complete, and b is the last to end its syncs. */
+    @Test
+    void aReplicaThatFoundNoPeerCompleteJoinsOnceOneIs() {
+        put(a, 3, "milk");
+        lose(RingMessage.FullSyncResponse.class);
+        findCorruption(a);
+        cluster.loss = (from, to, _) -> from == c && to == a;
+        findCorruption(b);
+        cluster.loss = (from, to, _) -> (from == a && to == b) || (from == c && to == a);
+        settle();
+        findCorruption(c);
+        cluster.loss = (from, to, sent) -> to == b && sent instanceof RingMessage.FullSyncResponse;
+        await(a::awaitsRecovery);
+        assertAllConvergeTo("milk");
+    }
+
+    private void loseARowOfASoleReplica() {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        put(a, 1, "milk");
+        putKeys(a, 1, "intact");
+        findCorruption(a);
+    }
+
+    private void findCorruption(RingNode replica) {
+        replica.corrupt(CART);
+        tryGet(replica, 1);
+    }
+
+    private void awaitsTheOperator(RingNode replica) {
+        settle();
+        replica.restart();
+        settle();
+        assertEquals(RingRefusals.INCOMPLETE, tryGet(replica, 1));
+        assertFalse(RingSalvage.isRepaired(replica.disk.store), "the damaged files are kept");
+        assertEquals(Progress.UNAVAILABLE, CatchUpCheck.of(replica.status(), true));
+
+        cluster.propose(new RingChange.Recover());
+
+        assertAllConvergeTo();
+        assertEquals(List.of("intact"), range(replica, 1));
+        assertFalse(cluster.ring.isChanging());
     }
 
     @Test

@@ -105,6 +105,7 @@ final class StartupGateTest {
         var settings = new RingSettings(3, 2, 2, RingSettings.Conflict.SIBLINGS);
         Bytes secret = Bytes.wrap(new byte[Ring.SECRET_BYTES]);
         Ring ring = Ring.create(settings, secret, List.of(N1, N2, N3), Zones.NONE);
-        return RingStatus.of(RingMetadata.initial(ring, N1), condition, List.of(peers), Map.of());
+        return RingStatus.of(
+                RingMetadata.initial(ring, N1), condition, false, List.of(peers), Map.of());
     }
 }

@@ -45,6 +45,7 @@ public final class SimulatedRing {
     private static final long GRACE_NANOS = 100_000_000;
 
     private static final long DEFAULT_TIMEOUT_NANOS = 1_000_000_000;
+    private static final long OPERATOR_NANOS = 2_000_000_000L;
     private static final int CLIENTS_FROM = 200;
 
     private final World world;
@@ -165,6 +166,15 @@ public final class SimulatedRing {
             var left = new RingChange.Left(ring.seatOf(leaver).orElseThrow());
             leader.propose(GroupId.FIRST, new Command.ChangeRing(id(), left), () -> {});
         }
+    }
+
+    /** For the rest of the run, the operator lets the ring go on if all holders have lost rows. */
+    public void acceptLosses(SimulatedCluster cluster) {
+        if (hasEnded()) return;
+        var recover = new Command.ChangeRing(id(), new RingChange.Recover());
+        if (nodes.stream().anyMatch(RingMember::awaitsRecovery))
+            cluster.leader().ifPresent(leader -> leader.propose(GroupId.FIRST, recover, () -> {}));
+        world.scheduler().after(OPERATOR_NANOS, () -> acceptLosses(cluster));
     }
 
     /** Gives its clients new connections to the nodes. */

@@ -11,6 +11,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RangeQuery;
+import io.quorate.client.RecoveryResult;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.Eventually;
@@ -171,22 +172,51 @@ class FlippedBitIT {
 
     private void onlyTheDamagedGroupsStop() {
         Path blob = flipper.flipIn(store("own"), BLOBS, value("own", 0)).getFirst();
-        flipInSmallValue("ring");
+        Path table = flipInSmallValue("ring").getFirst();
         flipper.flip(BitFlipper.files(store("placed"), MANIFESTS).getLast(), 0, Integer.BYTES);
         FileTree unopened = FileTree.of(store("placed"));
         start();
         Eventually.holds(() -> assertTrue(serves("default")));
         assertLogged("group=2 the store in ");
         for (String name : List.of("own", "placed", "ring")) assertFalse(serves(name), name);
-        for (String group : List.of("group=3 ", "group=4 ")) assertLogged(group + "the store in ");
+        assertLogged("group=3 the store in ");
         assertLogged(blob + " is damaged");
         assertLogged(RESTORE);
+        Eventually.holds(
+                () -> {
+                    assertFalse(serves("ring"));
+                    assertTrue(logged().contains("every replica of this keyspace has lost data"));
+                });
+        assertLogged("group=4 the store in ");
         try (var client = LongTimeoutClient.of(node.clientAddress())) {
             putEventually(client);
+            assertTrue(Files.exists(blob));
+            assertTrue(Files.exists(table));
+            assertEquals(unopened, FileTree.of(store("placed")));
+            givesUpWhatIsDamaged(client);
         }
+        Eventually.holds(() -> assertFalse(Files.exists(blob) || Files.exists(table)));
         stop();
-        assertTrue(Files.exists(blob));
-        assertEquals(unopened, FileTree.of(store("placed")));
+    }
+
+    private static void givesUpWhatIsDamaged(KvClient client) {
+        for (String name : List.of("own", "placed", "ring")) {
+            Eventually.holds(() -> assertNeedsRecovery(client, name));
+            client.keyspaces().recoverWithDataLoss(name);
+            putEventually(client.keyspace(name));
+        }
+        client.keyspaces().delete("own");
+    }
+
+    /** After the restart for the ring's salvage, a group must meet its damage again. */
+    private static void assertNeedsRecovery(KvClient client, String name) {
+        try {
+            RecoveryResult found = client.keyspaces().checkRecovery(name);
+            assertEquals(name.equals("ring"), found.incomplete());
+            assertEquals(name.equals("ring"), found.lostGroups().isEmpty());
+        } catch (KvException notYet) {
+            throw new AssertionError(notYet);
+        }
     }
 
     private void goesOnFromItsStores() {

@@ -29,6 +29,11 @@ public final class RingRefusals {
     public static final Refused NOT_SERVING =
             new Refused(
                     Reason.TOO_FEW_REPLICAS, "no replica within reach serves this keyspace yet");
+    public static final Refused INCOMPLETE =
+            new Refused(
+                    Reason.TOO_FEW_REPLICAS,
+                    "every replica of this keyspace has lost data: go on with the keys that are"
+                            + " left by 'kvctl keyspace recover', or restore a backup");
 
     public static final Refused EXPIRED =
             new Refused(

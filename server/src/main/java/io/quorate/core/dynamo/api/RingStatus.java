@@ -12,6 +12,7 @@ import java.util.Optional;
 /**
  * What one member knows of a ring. Immutable.
  *
+ * @param awaitsRecovery whether the replica has merged all others, and found none complete
  * @param keys the keys with a value on this member
  * @param conflicts the keys with more than one value; 0 for counters and sets
  * @param bytes the size of the keys and their values
@@ -23,6 +24,7 @@ import java.util.Optional;
 public record RingStatus(
         Ring ring,
         ReplicaCondition condition,
+        boolean awaitsRecovery,
         long keys,
         long conflicts,
         long bytes,
@@ -37,6 +39,7 @@ public record RingStatus(
     public static RingStatus of(
             RingMetadata metadata,
             ReplicaCondition condition,
+            boolean awaitsRecovery,
             List<Peer> peers,
             Map<Count, Long> counted) {
         Map<Count, Long> counts = new EnumMap<>(Count.class);
@@ -46,6 +49,7 @@ public record RingStatus(
         return new RingStatus(
                 metadata.ring(),
                 condition,
+                awaitsRecovery,
                 totals.keys(),
                 metadata.ring().settings().conflict().isDataType() ? 0 : totals.conflicts(),
                 totals.bytes(),

@@ -33,6 +33,7 @@ final class RingFaults {
     }
 
     private static final int NODES_MAX = 9;
+    private static final long OPERATOR_NANOS = 2_000_000_000L;
 
     private final RingCluster cluster;
     private final Timeline time;
@@ -152,6 +153,17 @@ final class RingFaults {
         cluster.hasDirectory = true;
         cluster.nodes.forEach(this::recover);
         if (hasHarmedADisk) giveUpTheDestroyed();
+        if (hasHarmedADisk) acceptLosses(round);
+    }
+
+    /**
+     * Until the next faults, the operator lets the ring go on if all its holders have lost rows.
+     */
+    private void acceptLosses(int healedRound) {
+        if (round != healedRound) return;
+        if (cluster.replicas().stream().anyMatch(RingNode::awaitsRecovery))
+            cluster.propose(new RingChange.Recover());
+        time.at(time.nanos() + OPERATOR_NANOS, () -> acceptLosses(healedRound));
     }
 
     /** Replicas that have lost rows wait for a removed holder until the operator gives it up. */

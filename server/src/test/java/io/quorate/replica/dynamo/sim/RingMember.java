@@ -96,6 +96,10 @@ public abstract class RingMember {
         return replica().orElseThrow().status();
     }
 
+    public final boolean awaitsRecovery() {
+        return replica().isPresent() && status().awaitsRecovery();
+    }
+
     public final boolean serves() {
         return replica().isPresent() && status().condition() == ReplicaCondition.SERVING;
     }
