@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** What directories and databases have to do, in memory and on the disk alike. */
@@ -133,6 +134,35 @@ public abstract class StatesContract {
             assertEquals(new LogId(3, 50), to.durableApplied());
             assertEquals(Optional.empty(), SourceState.get(state, "old0"));
         }
+    }
+
+    @Test
+    public void aStateThatDoesNotOpenStaysUntilACheckedSnapshotIsInstalled() throws Exception {
+        try (StateDirectories to = open("to")) {
+            new SourceState(to).puts("old", 10);
+            assertTrue(to.flush());
+        }
+        States states = states("to");
+        Disk damaged = states.disk().directory("state-0000000000000001");
+        List<Disk.Name> files = damaged.list();
+        try (StateDirectories from = open("from");
+                StateDirectories to =
+                        StateDirectories.ofDamaged(
+                                states.disk(),
+                                states.stores(),
+                                StateKind.KEY_VALUE,
+                                "a wrong checksum",
+                                0)) {
+            var source = new SourceState(from).puts("a", 50);
+            Manifest manifest = from.takeSnapshot().orElseThrow();
+            source.sendTo(manifest, to);
+            assertEquals(Optional.empty(), to.finish(manifest.id()));
+            assertEquals(Set.copyOf(files), Set.copyOf(damaged.list()));
+
+            to.install(manifest.id());
+            to.retire();
+        }
+        assertEquals(List.of("state-0000000000000002", "state-0000000000000002.live"), names("to"));
     }
 
     /** Pitfall 70: two in quick succession, from one sender. */

@@ -191,6 +191,11 @@ class MovingDataIT {
         kvctl(4, command, "");
         limitKeys(0);
         etcd.ctl("put k299 new", "");
+        // This etcd never had the key "k0", like another one with the same cluster id.
+        String saved = Files.readString(file);
+        Files.writeString(file, saved.replaceFirst("(\"last_key\":\")[^\"]*", "$1azA="));
+        assertHas("the checkpoint is of another etcd", kvctl(4, command, "").err());
+        Files.writeString(file, saved);
 
         assertHas("etcd has changed", kvctl(0, command, "").err());
 

@@ -117,6 +117,7 @@ class LostReplicasIT {
             }
             assertLost(kvctl(asked, "get key --consistency eventual --keyspace again"), "again");
             assertLost(kvctl(asked, "group describe again"), "again");
+            assertLost(kvctl(asked, "export --keyspace users"), "users");
             kvctl(asked, "snapshot save " + folder.resolve("backup")).expect(3);
             assertTrue(kvctl(asked, "health").expect(1).text().contains("(gone) is lost"));
             kvctl(asked, "member add --learner n4=127.0.0.1:1 --dry-run").expect(0);
