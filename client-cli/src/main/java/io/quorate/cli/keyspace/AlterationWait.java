@@ -10,7 +10,6 @@ import io.quorate.client.Ring;
 
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** Waits until a quorum keyspace's alteration ends, and prints the members that hold it up. */
 record AlterationWait(Subcommand command, KvClient client) {
@@ -21,11 +20,11 @@ record AlterationWait(Subcommand command, KvClient client) {
         return keyspace.ring().flatMap(Ring::target).isPresent();
     }
 
-    /** Polls until the alteration ends, or the command gives up. Returns the latest state. */
-    KeyspaceResult until(KeyspaceResult begun, BooleanSupplier givesUp) {
+    /** Polls until the alteration ends or the command is interrupted. Returns the latest state. */
+    KeyspaceResult until(KeyspaceResult begun) {
         KeyspaceResult latest = begun;
         List<String> awaited = List.of();
-        while (isUnderWay(latest.keyspace()) && !givesUp.getAsBoolean()) {
+        while (isUnderWay(latest.keyspace()) && !command.wasInterrupted()) {
             LockSupport.parkNanos(PAUSE_NANOS);
             latest = newer(latest);
             List<String> now = latest.keyspace().ring().map(Ring::awaited).orElse(List.of());

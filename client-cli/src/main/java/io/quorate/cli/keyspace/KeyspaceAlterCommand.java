@@ -1,6 +1,6 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.WaitLimit;
+import io.quorate.cli.base.Interruption;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
@@ -59,9 +59,7 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
 
     @Option(
             names = "--wait",
-            description =
-                    "Wait until a quorum keyspace has finished its change."
-                            + " If --timeout is given and ends before that, the exit code is 3.")
+            description = "Return only when a quorum keyspace has finished its change.")
     private boolean waits;
 
     @Override
@@ -75,12 +73,11 @@ final class KeyspaceAlterCommand extends NamedKeyspaceCommand {
         if (history.isPresent())
             return KeyspaceFormatter.print(
                     this, client.keyspaces().alterTenant(name, options.limits(), history.get()));
-        var limit = new WaitLimit(this);
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
-        if (waits) result = new AlterationWait(this, client).until(result, limit::isReached);
+        if (waits) result = new AlterationWait(this, client).until(result);
         KeyspaceFormatter.print(this, result);
         return waits && AlterationWait.isUnderWay(result.keyspace())
-                ? limit.giveUp("kvctl keyspace describe " + name)
+                ? Interruption.EXIT_CODE
                 : ExitCode.DONE;
     }
 }

@@ -71,8 +71,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
             KeyspaceResult begun =
                     client.keyspaces()
                             .alter(move.keyspace().name(), KeyspaceLimits.NONE, alteration);
-            KeyspaceResult moved =
-                    new AlterationWait(this, client).until(begun, this::wasInterrupted);
+            KeyspaceResult moved = new AlterationWait(this, client).until(begun);
             if (wasInterrupted()) return Interruption.EXIT_CODE;
             if (!wantsJson()) KeyspaceFormatter.print(this, moved);
             streams().flush();

@@ -59,7 +59,6 @@ class PartitionOutageIT {
         cluster = LocalCluster.startedWithStableLeader("partition-outage", 3);
         cluster.awaitNewestVersion();
         kvctl(CREATE).expect(0);
-        kvctl("keyspace create carts --replication quorum").expect(0);
         plain = LongTimeoutClient.of(cluster.endpoints());
         client = plain.keyspace("split");
         impatient = client.with(client.options().withTimeout(Duration.ofSeconds(1)));
@@ -105,18 +104,6 @@ class PartitionOutageIT {
                 () -> {
                     String listed = kvctl("keyspace list -o json").expect(0).text();
                     assertTrue(listed.contains("\"size_unknown\":true,\"lost\":false"), listed);
-                });
-    }
-
-    @Test
-    void theWaitForAnAlterationThatNeedsTheStoppedNodeEndsAtTheTimeout() {
-        Eventually.holds(
-                () -> {
-                    String said =
-                            kvctl("keyspace alter carts --copies 2 --wait --timeout 1s")
-                                    .expect(3)
-                                    .err();
-                    assertTrue(said.contains("still working on the change"), said);
                 });
     }
 
