@@ -56,11 +56,15 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
                 lost.add(location);
                 response.addLostGroups(location.group().value());
             } else if (set.hasNoMajorityIn(cluster) && !home.isDeleting()) {
+                var removed = new TreeSet<>(set.nodes());
+                removed.removeAll(cluster.ids());
                 throw ApiError.UNFIT_CHANGE.notDone(
                         "group "
                                 + location.group().value()
                                 + " has lost its majority, but a member still has a replica: go on"
-                                + " from that with 'kvctl placement recover'");
+                                + " from that with 'kvctl placement recover "
+                                + String.join(" ", GroupsService.names(removed))
+                                + "'");
             } else {
                 awaited.addAll(set.nodes());
             }

@@ -345,7 +345,9 @@ final class KeyspacePlacement {
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
         for (ServedRing held : localGroups.rings().get()) {
             if (held.keyspace().id() == keyspace.id())
-                return RingKeyspaceService.toWire(held, keyspace, ringOf(keyspace.id()));
+                return RingKeyspaceService.toWire(held, keyspace, ringOf(keyspace.id())).toBuilder()
+                        .setSizeUnknown(!held.knowsSize())
+                        .build();
         }
         ringOf(keyspace.id()).map(RingKeyspaceService::toWire).ifPresent(plain::setRing);
         return plain.build();

@@ -6,6 +6,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.node.Mailboxes;
@@ -48,6 +49,13 @@ public record ServedRing(
     /** Throws a gRPC error if a request names another keyspace. */
     void checkName(String name) {
         if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
+    }
+
+    /** Whether this node's keys stand for the keyspace's. A new replica has yet to fetch them. */
+    public boolean knowsSize() {
+        RingStatus now = status.get();
+        return now.condition() == ReplicaCondition.SERVING
+                || (now.condition() != ReplicaCondition.OUTSIDE && now.ring().joining().isEmpty());
     }
 
     /** Throws a gRPC error unless this node is a replica whose data is complete enough to save. */

@@ -89,7 +89,7 @@ record PromotionPreconditions(
             return Optional.of("every group has a leader: use 'kvctl member remove'");
         // Without lost members, only an earlier promotion can have left a group without a leader.
         if (lost.isEmpty() && isActive() && acceptor.state().plan().isEmpty())
-            return Optional.of("name the members that are lost");
+            return Optional.of("name the members that are lost, even if they were removed already");
         return Optional.empty();
     }
 }

@@ -173,6 +173,14 @@ class LostReplicasIT {
                     "quorum",
                     "--replicas",
                     "n1,n2,n4");
+            Eventually.holds(
+                    () -> {
+                        String all =
+                                kvctl(cluster.node("n5"), "keyspace list -o json").expect(0).text();
+                        assertTrue(
+                                all.matches("(?s).*\"name\":\"ring\"[^\n]*\"size_unknown\":true.*"),
+                                all);
+                    });
             create(cluster, client, "single", 1);
             Placement.Group single = client.placement().status().groups().getLast();
             moveTo(cluster, single, single.replicas().getFirst(), "n1");
