@@ -142,6 +142,13 @@ public final class SoleSurvivor {
         boolean beginsEpoch = alone.epoch() > before.epoch();
 
         var losses = new SurvivorLosses(self, directory, lastEntries, lost, affected);
+        if (isFenced(self, storage.promotion()))
+            announce.accept(
+                    "%s is fenced, because %s. If you start it while those members run, there are"
+                                    .formatted(
+                                            self,
+                                            storage.promotion().plan().orElseThrow().whyFenced())
+                            + " two clusters");
         if (!affected.isEmpty()) announce.accept(headline(self, before));
         losses.lines().forEach(line -> announce.accept("  " + line));
         List<Command> record = new ArrayList<>();

@@ -65,7 +65,7 @@ public record PromotionPlan(
     }
 
     /** The message that tells a node excluded by this plan why it serves only eventual reads. */
-    String whyFenced() {
+    public String whyFenced() {
         return sources.isEmpty()
                 ? members.ids().first() + " went on as the sole survivor"
                 : "site " + site + " was promoted without it";

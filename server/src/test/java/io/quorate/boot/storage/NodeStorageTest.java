@@ -40,6 +40,7 @@ import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.standby.PromotionState;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -317,6 +318,18 @@ final class NodeStorageTest {
                     assertTrue(
                             state.directory().version() > storage.roster().directory().version());
                 });
+    }
+
+    @Test
+    void aFencedSoleSurvivorWarnsOfTwoClusters() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        Members other = Members.withoutAddresses(List.of(N2), List.of()).inEpoch(1);
+        PromotionFile.write(directory.resolve("n1"), PromotionState.ofSurvivor("default", other));
+
+        List<String> said = new ArrayList<>();
+        SoleSurvivor.recover(config("n1"), said::add);
+
+        assertTrue(said.getFirst().contains("n2 went on as the sole survivor"), said::toString);
     }
 
     /** The power failed when a snapshot was durable, and the term that came with it was not. */
