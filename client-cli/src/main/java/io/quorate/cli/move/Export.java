@@ -2,8 +2,6 @@ package io.quorate.cli.move;
 
 import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.KeyTtl;
-import io.quorate.cli.move.source.MoveException;
-import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Header;
@@ -41,6 +39,7 @@ final class Export {
     /** The partitions that the export spans; empty if one group holds its keys. */
     private final Optional<Partitioning> partitions;
 
+    private final KeyspaceHistory history;
     private final boolean isRevisionGiven;
     private final AtomicLong progress = new AtomicLong();
     private ExportHeader head;
@@ -68,10 +67,11 @@ final class Export {
                         .map(Partitions::partitioning)
                         .filter(its -> !its.areTogether(Keys.prefix(prefix)));
         int count = client.keyspaces().partitioning(keyspace).map(Partitioning::count).orElse(0);
+        history = KeyspaceHistory.of(client, state);
         head =
                 new ExportHeader(
                         cluster,
-                        Optional.of(KeyspaceHistory.of(client, state)),
+                        Optional.of(history),
                         keyspace,
                         state.keyspace().id(),
                         count,
@@ -116,8 +116,7 @@ final class Export {
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
         // Only a revision shows that an export of an earlier release is of this history.
-        if (!hasRevision())
-            return begun.history().isPresent() || head.history().orElseThrow().epoch() == 0;
+        if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
 
@@ -144,10 +143,9 @@ final class Export {
     private void finish(Bytes lastKey, ExportWriter lines) throws IOException {
         // At revision 0 nothing was ever written, so there is nothing to copy.
         if (head.revision() > 0 || !hasRevision()) copyAfter(lastKey, lines);
-        if (idOf(head.keyspace()) != head.keyspaceId()) {
-            throw new MoveException(
-                    Why.KEYSPACE_NOT_FOUND, "the keyspace was deleted during the export");
-        }
+        KeyspaceState now = latest.keyspaces().state(head.keyspace());
+        KeyspaceHistory.requireId(now, head.keyspaceId(), "export");
+        if (!hasRevision()) history.requireContinued(client, now, "export");
         lines.end(keys());
         lines.flush();
     }
@@ -201,9 +199,5 @@ final class Export {
                     .add(new Entry(kv.key(), Optional.of(kv.value()), ttl));
         }
         return keys.values().stream().map(Entry::of).toList();
-    }
-
-    private long idOf(String keyspace) {
-        return latest.keyspaces().describe(keyspace).keyspace().id();
     }
 }

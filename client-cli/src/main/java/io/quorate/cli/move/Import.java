@@ -99,11 +99,8 @@ final class Import {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();
         String task = task(checked, target.header().clusterId());
-        checkpoint =
-                file.map(
-                        path ->
-                                new ImportCheckpoint(
-                                        path, task, KeyspaceHistory.of(client, target)));
+        KeyspaceHistory history = KeyspaceHistory.of(client, target);
+        checkpoint = file.map(path -> new ImportCheckpoint(path, task, history));
         if (checkpoint.isPresent()) {
             Predicate<Bytes> exists = key -> !client.siblings(key).values().isEmpty();
             revision = checkpoint.get().restore(stats, exists).orElse(revision);
@@ -116,6 +113,10 @@ final class Import {
         if (target.partitions().isEmpty())
             skipRevisions(client, checked.etcdRevision()).ifPresent(warnings::add);
         warnings.addAll(store(source, batcher.get()));
+        // Writes go to whichever keyspace has the name.
+        KeyspaceState now = client.keyspaces().state(target.keyspace().name());
+        KeyspaceHistory.requireId(now, target.keyspace().id(), "import");
+        history.requireContinued(client, now, "import");
         if (file.isPresent()) Files.deleteIfExists(file.get());
         return warnings;
     }

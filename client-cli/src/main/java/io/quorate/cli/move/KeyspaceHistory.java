@@ -3,6 +3,8 @@ package io.quorate.cli.move;
 import com.fasterxml.jackson.core.JsonParseException;
 
 import io.quorate.cli.move.source.JsonFields;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.MoveException.Why;
 import io.quorate.client.KeyspaceState;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -56,6 +58,22 @@ record KeyspaceHistory(long epoch, long group, String id) {
                         new KeyspaceHistory(
                                 fields.count(EPOCH), fields.count(GROUP), fields.text(ID)))
                 : Optional.empty();
+    }
+
+    /** Throws if the keyspace is no longer the one with which a task began. */
+    static void requireId(KeyspaceState now, long keyspaceId, String task) {
+        if (now.keyspace().id() != keyspaceId)
+            throw new MoveException(
+                    Why.KEYSPACE_NOT_FOUND, "the keyspace was deleted during the " + task);
+    }
+
+    /** Throws if the keyspace may have lost keys since a task began in this history. */
+    void requireContinued(KvClient client, KeyspaceState now, String task) {
+        if (!of(client, now).continues(this))
+            throw new MoveException(
+                    Why.CANNOT_RESUME,
+                    "a restore, promotion or recovery during the %s may have lost keys: begin again"
+                            .formatted(task));
     }
 
     /** Whether the keyspace has lost nothing since it had the earlier history. */

@@ -112,6 +112,28 @@ class MovingDataIT {
     }
 
     @Test
+    void anImportFailsIfItsKeyspaceWasCreatedAgainMeanwhile() {
+        // A refused key is named once all keys before it are stored.
+        String refused =
+                "{\"key\":\"" + "k".repeat(Limits.KEY_BYTES_MAX + 1) + "\",\"value\":\"\"}";
+        var err =
+                new StringWriter() {
+                    @Override
+                    public void write(String text, int offset, int length) {
+                        if (text.contains("refused '")) {
+                            client.keyspaces().delete(keyspace);
+                            client.keyspaces().create(keyspace, KeyspaceLimits.NONE);
+                        }
+                        super.write(text, offset, length);
+                    }
+                };
+
+        ProgramResult ran = kvctl(4, "import", lines(3, "v") + refused, err);
+
+        assertHas("the keyspace was deleted during the import", ran.err());
+    }
+
+    @Test
     void aKeyThatWasPutAgainSinceTheRevisionHasNotExpired() {
         long revision = 0;
         for (String key : List.of("gone", "kept", "renewed")) {
