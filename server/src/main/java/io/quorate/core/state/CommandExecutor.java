@@ -20,6 +20,7 @@ import io.quorate.core.command.TxnPart;
 import io.quorate.core.command.Usage;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.batch.EntryChanges;
+import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
@@ -67,6 +68,7 @@ final class CommandExecutor {
 
     private final Supplier<StoreView> views;
     private final EntryChanges entryChanges;
+    private final IncrementalDigest digest;
     private final LeaseTable leases;
     private final KeyspaceTable keyspaces;
     private final TxnTable txns;
@@ -85,6 +87,7 @@ final class CommandExecutor {
     CommandExecutor(
             Supplier<StoreView> views,
             EntryChanges entryChanges,
+            IncrementalDigest digest,
             LeaseTable leases,
             KeyspaceTable keyspaces,
             TxnTable txns,
@@ -96,6 +99,7 @@ final class CommandExecutor {
         this.txns = txns;
         this.reserved = txns::reserved;
         this.entryChanges = entryChanges;
+        this.digest = digest;
         this.leases = leases;
         this.lockedLeaseKeys = new LockedLeaseKeys(leases);
         this.keyspaces = keyspaces;
@@ -475,23 +479,37 @@ final class CommandExecutor {
         boolean[] any = {false};
         visit(
                 compare.keys(),
-                (_, live) -> {
+                (row, live) -> {
                     any[0] = true;
-                    all[0] = holds(compare, live);
+                    all[0] = holds(compare, row, live);
                     return all[0];
                 });
         return any[0] ? all[0] : compare.holds(Optional.empty());
     }
 
-    /** Tests one key. Reads the key's value only if the value's length does not decide the test. */
-    private boolean holds(Compare compare, VersionRow live) {
+    /**
+     * Tests one key. Reads the key's value only if neither its length nor its hash decides the
+     * test. What is counted must not depend on whether this replica has a stub, and so a hash.
+     */
+    private boolean holds(Compare compare, Bytes row, VersionRow live) {
         if (!(compare.test() instanceof Compare.Test.Value(Compare.Relation by, Bytes operand)))
             return compare.holds(Optional.of(live.versionInMemory()));
-        boolean isEquality = by == Compare.Relation.EQUAL || by == Compare.Relation.NOT_EQUAL;
-        if (isEquality && live.valueBytes() != operand.size())
-            return by == Compare.Relation.NOT_EQUAL;
+        if (by == Compare.Relation.EQUAL || by == Compare.Relation.NOT_EQUAL) {
+            boolean isEqual =
+                    live.valueBytes() == operand.size()
+                            && mayHaveValue(row, live, operand)
+                            && entryChanges.version(live).value().equals(operand);
+            if (isEqual && !budget.countCompared(live.valueBytes())) return false;
+            return isEqual == (by == Compare.Relation.EQUAL);
+        }
+        if (operand.isEmpty()) return by == Compare.Relation.GREATER && live.valueBytes() > 0;
         return budget.countCompared(live.valueBytes())
                 && compare.holds(Optional.of(entryChanges.version(live)));
+    }
+
+    /** False if a stub's hash shows that the value is another. Equal hashes prove nothing. */
+    private boolean mayHaveValue(Bytes row, VersionRow live, Bytes value) {
+        return !live.isStub() || digest.of(row, live.asPlain(value)).equals(live.hash());
     }
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {

@@ -209,7 +209,14 @@ public final class KeyValueMachine {
                 new EntryChanges(pending, this::layOut, this.new ChangeDispatcher(), empty);
         this.executor =
                 new CommandExecutor(
-                        store::view, entryChanges, leases, keyspaces, txns, load, version::now);
+                        store::view,
+                        entryChanges,
+                        digest,
+                        leases,
+                        keyspaces,
+                        txns,
+                        load,
+                        version::now);
         this.loader =
                 new KeyspaceLoader(
                         store,

@@ -22,6 +22,7 @@ import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Selection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
+import io.quorate.core.state.batch.WatchEventBuffer;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** What must not change when a store keeps large values apart from their keys. */
@@ -134,7 +136,24 @@ class LargeValuesTest {
         assertEquals(
                 new Outcome.Refused(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX)),
                 apply(state, readsAll));
+        Bytes other = value(2, value.size());
+        assertEquals(holds, apply(state, comparingAll(Compare.Relation.NOT_EQUAL, other)));
         assertEquals(holds, apply(state, comparingAll(Compare.Relation.NOT_EQUAL, Bytes.EMPTY)));
+        assertEquals(holds, apply(state, comparingAll(Compare.Relation.GREATER, Bytes.EMPTY)));
+    }
+
+    @Test
+    void watchesReadFromTheStoreWhatOneEntrySupersedesOfManyLargeValues() {
+        int keys = WatchEventBuffer.LOOKUPS_MAX + 2;
+        for (int i = 0; i < keys; i++) apply(state, put(1_000 + i));
+        state = new KeyValueMachine(store, 0);
+        state.events().enable();
+        apply(state, new Command.Delete(ALL, Previous.LEFT_OUT));
+        assertEquals(List.of(), state.events().all());
+        Bytes last = RowLayout.latest(DEFAULT, key(1_000 + keys - 1));
+        assertEquals(
+                Optional.of(new KeySpan(RowLayout.latest(DEFAULT, key(1_000)), last.successor())),
+                state.events().unbuffered());
     }
 
     @Test

@@ -50,6 +50,13 @@ public record KeySpan(Bytes from, Bytes to) {
         return from.compareTo(row) <= 0 && row.compareTo(to) < 0;
     }
 
+    /** The smallest span that contains this one and another. It may cross keyspaces. */
+    public KeySpan spanning(KeySpan other) {
+        return new KeySpan(
+                from.compareTo(other.from) <= 0 ? from : other.from,
+                to.compareTo(other.to) >= 0 ? to : other.to);
+    }
+
     public boolean overlaps(KeySpan other) {
         return from.compareTo(other.to) < 0 && other.from.compareTo(to) < 0;
     }
