@@ -58,7 +58,7 @@ record PromotionEpoch(
         }
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
-        marks.beginEpoch(next.jump());
+        marks.beginEpoch(changes.revision(), next.jump());
         directory.update(it -> it.inNextEpoch(members, epoch));
         // Recreate the quorum keyspaces that lost all replicas, but only if a standby site was
         // promoted. After a recovery from a lost majority, that is left to the operator.

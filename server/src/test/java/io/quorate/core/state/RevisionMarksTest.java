@@ -133,7 +133,21 @@ class RevisionMarksTest {
     @Test
     void aTenantWithHugeRevisionsRaisesNoOtherKeyspace() {
         restore("greedy", Limits.REVISION_FLOOR_MAX * 2, 1);
+        long seen = writeAndDelete(restore("near", Limits.REVISION_FLOOR_MAX / 2, 1));
+        first.apply(new Command.RecordRevision("b", Limits.REVISION_FLOOR_MAX / 4));
         assertTrue(restore("shop", 5, 1).state.revision() < HIGH);
+        assertTrue(first.state.revisionMarks().ofCluster(first.state.revision()) < HIGH);
+
+        var shared = (Outcome.OfKeyspace) first.apply(UsersFixture.create("near"));
+        assertTrue(first.state.revision() < HIGH);
+        first.apply(new Command.DeleteKeyspace(shared.keyspace().id()));
+        assertAbove(seen, groups.create("near", PLAIN));
+    }
+
+    @Test
+    void aHugeFloorOfTheOperatorCountsForTheWholeCluster() {
+        long seen = writeAndDelete(restore("shop", 5, Limits.REVISION_FLOOR_MAX / 2));
+        assertAbove(seen, restore("shop-2", 5, 1));
     }
 
     @Test

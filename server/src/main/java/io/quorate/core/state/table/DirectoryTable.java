@@ -96,8 +96,9 @@ public final class DirectoryTable extends SingleRowTable<Directory> {
         String name = created.keyspace().name();
         long mark = marks.of(name);
         if (asked.load().isPresent() || epoch > 0)
-            mark = Math.max(mark, Math.max(marks.highest(), created.revision()));
+            mark = Math.max(mark, marks.highest(created.revision()));
         if (mark == 0) return 0;
+        if (asked.firstRevision() > mark) marks.raiseCluster(asked.firstRevision());
         long first = Math.max(mark + 1, asked.firstRevision());
         marks.record(
                 name,

@@ -3,7 +3,6 @@ package io.quorate.core.state.table;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspaces;
-import io.quorate.core.command.Limits;
 import io.quorate.core.command.LoadStep;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.digest.IncrementalDigest;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The high-water marks of revisions, in group 1. The mark of a name is at least each revision that
@@ -33,6 +33,9 @@ public final class RevisionMarkTable extends SingleRowTable<SortedMap<String, Lo
 
     /** Beyond this many names, the lowest mark becomes that of {@link #ALL_NAMES}. */
     public static final int NAMES_MAX = 1_024;
+
+    /** More than the longest jump of a restore and that of a load together. */
+    private static final long GAP_MAX = 1L << 45;
 
     private static final String ALL_NAMES = "";
 
@@ -67,31 +70,39 @@ public final class RevisionMarkTable extends SingleRowTable<SortedMap<String, Lo
     }
 
     /**
-     * The highest mark. It leaves out marks above {@link Limits#REVISION_FLOOR_MAX}: a tenant can
-     * load any revision, and must not use up those of the others.
+     * The cluster's mark, given group 1's revision. It leaves out marks that are more than {@link
+     * #GAP_MAX} above all lower ones: a tenant can load any revision, and must not use up those of
+     * the others.
      */
-    long highest() {
-        return now().values().stream()
-                .filter(mark -> mark <= Limits.REVISION_FLOOR_MAX)
-                .reduce(0L, Math::max);
+    long highest(long revision) {
+        long highest = Math.max(revision, of(Keyspaces.DEFAULT_NAME));
+        for (long mark : new TreeSet<>(now().values())) {
+            if (mark - highest <= GAP_MAX) highest = Math.max(highest, mark);
+        }
+        return highest;
+    }
+
+    /** Raises the cluster's mark, however far. The default keyspace's name holds that. */
+    void raiseCluster(long mark) {
+        raise(Keyspaces.DEFAULT_NAME, mark);
     }
 
     /** The mark of the whole cluster, given group 1's revision; 0 if no marks are kept. */
     public long ofCluster(long revision) {
-        return areKept() ? Math.max(highest(), revision) : 0;
+        return areKept() ? highest(revision) : 0;
     }
 
     /** The revision to which group 1 must jump before it creates a keyspace of its own, if any. */
     public OptionalLong jumpFor(String name, long revision) {
         long mark = of(name);
-        return mark > revision && mark <= Limits.REVISION_FLOOR_MAX
+        return mark > revision && mark <= highest(revision)
                 ? OptionalLong.of(mark)
                 : OptionalLong.empty();
     }
 
     /** Raises the cluster's mark at a failover, because the lost entries may have raised it. */
-    public void beginEpoch(long jump) {
-        if (areKept()) raise(Keyspaces.DEFAULT_NAME, highest() + jump);
+    public void beginEpoch(long revision, long jump) {
+        if (areKept()) raiseCluster(highest(revision) + jump);
     }
 
     /** Whether the mark of a live group is too near to the group's revision, or below it. */
