@@ -22,6 +22,7 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
+import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.DumpKeysRequest;
 import io.quorate.v1.DumpKeysResponse;
@@ -80,7 +81,7 @@ final class LoadingCallsTest {
                 "the cluster can load",
                 () ->
                         cluster.status(StatusRequest.getDefaultInstance()).getClusterVersion()
-                                >= ClusterVersion.WITH_TENANTS);
+                                >= ClusterVersion.WITH_REVISION_MARKS);
         var create =
                 CreateKeyspaceInNewGroupRequest.newBuilder()
                         .setKeyspace(keyspace("orders"))
@@ -229,6 +230,25 @@ final class LoadingCallsTest {
         assertEquals(
                 2,
                 leases.revoke(RevokeLeaseRequest.newBuilder().setLease(WIDE).build()).getDeleted());
+    }
+
+    /** The import of kvctl 0.4.0 refuses a keyspace whose revision is above etcd's. */
+    @Test
+    void anOldClientIsToldNoRevisionBeforeTheFirstWrite() throws Exception {
+        var keyspaces = KeyspacesGrpc.newBlockingV2Stub(channel);
+        var delete = DeleteKeyspaceRequest.newBuilder().setName("orders").build();
+        done(() -> keyspaces.delete(delete));
+        var create = CreateKeyspaceInNewGroupRequest.newBuilder().setKeyspace(keyspace("orders"));
+        done(() -> keyspaces.createInNewGroup(create.build()));
+        var old = KeyspacesGrpc.newBlockingV2Stub(with(channel, "quorate-redirect", "yes"));
+        var describe = DescribeKeyspaceRequest.newBuilder().setName("orders").build();
+        assertTrue(done(() -> keyspaces.describe(describe)).getHeader().getRevision() > 0);
+        assertEquals(0, done(() -> old.describe(describe)).getHeader().getRevision());
+
+        var written = done(() -> KvGrpc.newBlockingV2Stub(channel).put(put("orders", "k").build()));
+        assertEquals(
+                written.getHeader().getRevision(),
+                done(() -> old.describe(describe)).getHeader().getRevision());
     }
 
     @Test

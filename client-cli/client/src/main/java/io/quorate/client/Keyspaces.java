@@ -321,6 +321,7 @@ public final class Keyspaces {
     private <T extends CallResult> PreparedCall<T> described(
             RoutingMode mode, String name, Function<KeyspaceResponse, T> reader) {
         var request = DescribeKeyspaceRequest.newBuilder().setName(name);
+        request.getContextBuilder().setKnowsPartitions(true);
         if (client.options().context().getInPartition()
                 || (mode == RoutingMode.GUESSED && client.options().partitionKey().isPresent()))
             request.getContextBuilder().setInPartition(true);

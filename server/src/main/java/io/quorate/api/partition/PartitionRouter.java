@@ -128,6 +128,11 @@ public final class PartitionRouter implements CallSplitter {
         // Only group 1 can delete a keyspace whose own group is lost.
         if (request instanceof DeleteKeyspaceRequest && directory.get().isLost(group))
             return passed(group, GroupId.FIRST, method, request);
+        if (request instanceof DescribeKeyspaceRequest describe) {
+            var old = new OldDescribeCall(directory, describe);
+            if (old.isNeededIn(group))
+                return Optional.of(serving(group, method, call -> old.serve(call.typed())));
+        }
         if (request instanceof MultiTxnRequest txn)
             return coordinator(txn).flatMap(its -> passed(group, its, method, request));
         return keyspaceOf(group).flatMap(keyspace -> handler(keyspace, group, method, request));
