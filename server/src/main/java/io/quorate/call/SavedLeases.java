@@ -9,6 +9,7 @@ import io.quorate.v1.SavedLease;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Translates saved leases. They name their owners, because a user's number means somebody else in
@@ -23,9 +24,27 @@ public final class SavedLeases {
     private final Map<String, Long> numbers = new HashMap<>();
 
     public SavedLeases(Accounts accounts) {
+        this(accounts, _ -> true);
+    }
+
+    private SavedLeases(Accounts accounts, Predicate<User> isKnown) {
         this.accounts = accounts;
-        accounts.users().forEach((number, user) -> numbers.put(user.name(), number));
+        for (var user : accounts.users().entrySet())
+            if (isKnown.test(user.getValue())) numbers.put(user.getValue().name(), user.getKey());
         numbers.put(User.ANONYMOUS, Caller.ANONYMOUS.user());
+    }
+
+    /**
+     * Takes only the users of a tenant's own keyspace as owners. A lease shows whether its owner
+     * was found, so the tenant could otherwise try out which names exist.
+     */
+    public static SavedLeases ofTenant(Accounts accounts, int keyspace) {
+        return new SavedLeases(
+                accounts,
+                user ->
+                        accounts.privileges(user.caller())
+                                .filter(its -> its.names(keyspace))
+                                .isPresent());
     }
 
     SavedLease toWire(LoadStep.SavedLease lease) {

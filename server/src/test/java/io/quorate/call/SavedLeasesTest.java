@@ -19,10 +19,10 @@ import java.util.List;
 /** A lease is saved in a cluster with the users ann and bob, and loaded in one with cy and ann. */
 final class SavedLeasesTest {
 
-    private static final SavedLeases SOURCE = withUsers("ann", "bob");
-    private static final SavedLeases TARGET = withUsers("cy", "ann");
+    private static final SavedLeases SOURCE = new SavedLeases(withUsers("ann", "bob"));
+    private static final SavedLeases TARGET = new SavedLeases(withUsers("cy", "ann"));
 
-    private static SavedLeases withUsers(String... names) {
+    private static Accounts withUsers(String... names) {
         var editor = new AccountEditor(Accounts.NONE, _ -> true);
         editor.apply(new AccountChange.Enable(""));
         Accounts accounts = editor.result(1);
@@ -31,7 +31,7 @@ final class SavedLeasesTest {
             editor.apply(new AccountChange.AddUser(name, "", List.of()));
             accounts = editor.result(1);
         }
-        return new SavedLeases(accounts);
+        return accounts;
     }
 
     private static long restored(long user, String defaultUser) {
@@ -60,6 +60,20 @@ final class SavedLeasesTest {
         SavedLease old = SavedLease.newBuilder().setId(7).setTtlMs(1).build();
         assertEquals(2, TARGET.fromWire(old, "cy").user());
         assertEquals(0, TARGET.fromWire(old, "").user());
+    }
+
+    @Test
+    void aTenantCannotTellAUserOfAnotherKeyspaceFromAMissingOne() {
+        var editor = new AccountEditor(withUsers("cy", "ann"), _ -> true);
+        editor.apply(new AccountChange.RevokeRole("anonymous", "unrestricted"));
+        editor = new AccountEditor(editor.result(1), _ -> true);
+        editor.apply(new AccountChange.SetHome("cy", 5));
+        var tenant = SavedLeases.ofTenant(editor.result(1), 5);
+        for (String name : List.of("ann", "root", "missing")) {
+            SavedLease lease = SavedLease.newBuilder().setId(7).setTtlMs(1).setUser(name).build();
+            assertEquals(2, tenant.fromWire(lease, "cy").user());
+            assertEquals(Owner.NOBODY, tenant.fromWire(lease, name).user());
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Right;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.KeyVersion;
@@ -226,13 +227,13 @@ record LoadingService(
                                     keyspace,
                                     request.getSource(),
                                     request.getBaseRevision(),
-                                    step(request));
+                                    step(request, permit, keyspace));
                     group.writes().command(permit, command, responses, this::loaded);
                 };
         group.names().resolve(request.getContext().getKeyspace(), responses, submit);
     }
 
-    private LoadStep step(LoadRequest request) {
+    private LoadStep step(LoadRequest request, Permit permit, int keyspace) {
         return switch (request.getStepCase()) {
             case BEGIN -> new LoadStep.Begin();
             case KEYS ->
@@ -241,7 +242,7 @@ record LoadingService(
             case EVENTS ->
                     new LoadStep.Events(
                             fitting(request.getEvents().getEventsList(), LoadingService::event));
-            case LEASES -> leases(request.getLeases());
+            case LEASES -> leases(request.getLeases(), permit, keyspace);
             case FINISH -> new LoadStep.Finish(request.getFinish().getRevision());
             case STEP_NOT_SET -> throw GrpcErrors.invalid("the request has no step");
         };
@@ -288,8 +289,11 @@ record LoadingService(
                 kv.getLease());
     }
 
-    private LoadStep leases(LoadRequest.Leases step) {
-        var owners = new SavedLeases(accounts());
+    private LoadStep leases(LoadRequest.Leases step, Permit permit, int keyspace) {
+        SavedLeases owners =
+                permit.authorize(own, user -> user.has(Right.OPERATE)) == Access.ALLOWED
+                        ? new SavedLeases(accounts())
+                        : SavedLeases.ofTenant(accounts(), keyspace);
         Function<SavedLease, LoadStep.SavedLease> convert =
                 savesWhole()
                         ? its -> owners.fromWire(its, step.getDefaultUser())

@@ -97,6 +97,11 @@ public final class Privileges {
         return hasGrant(grant -> grant.right() != Right.LEASE && grant.isIn(keyspace));
     }
 
+    /** Whether the user's home or a grant is this very keyspace, and not all of them. */
+    public boolean names(int keyspace) {
+        return hasGrant(grant -> grant.keyspace() == keyspace);
+    }
+
     public boolean seesAny(IntPredicate keyspaces) {
         return hasGrant(grant -> grant.right() != Right.LEASE && grant.isInAny(keyspaces));
     }
