@@ -2,6 +2,7 @@ package io.quorate.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.client.Groups;
 import io.quorate.client.Lineage.History;
 import io.quorate.client.Lineage.Origin;
 
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -24,15 +27,31 @@ import java.util.zip.CRC32C;
  * @param firstSequence that of this history's first backup there, which may be deleted by now
  * @param revision that of group 1 in the backup
  * @param lineage the cluster's histories, oldest first; empty before cluster version 10
+ * @param revisions those of the other groups in the backup, by their numbers
+ * @param forks the earlier backups of this history that have writes which this one lacks
  */
 record BackupManifest(
-        long sequence, long firstSequence, long clusterId, long revision, List<History> lineage) {
+        long sequence,
+        long firstSequence,
+        long clusterId,
+        long revision,
+        List<History> lineage,
+        SortedMap<Integer, Long> revisions,
+        List<Fork> forks) {
+
+    /** The sequence numbers of backups from before a rollback of the cluster's disks. */
+    record Fork(long first, long last) {
+
+        boolean contains(long sequence) {
+            return first <= sequence && sequence <= last;
+        }
+    }
 
     /** Stands for the id of a history that has none, and of a backup without a manifest. */
     static final String UNKNOWN = "unknown";
 
-    /** A manifest with the longest lineage has a tenth of this. */
-    static final int BYTES_MAX = 64 << 10;
+    /** A manifest with the longest lineage and the most groups has a sixth of this. */
+    static final int BYTES_MAX = 256 << 10;
 
     private static final Pattern HEAD =
             Pattern.compile(
@@ -46,6 +65,10 @@ record BackupManifest(
 
     private static final Pattern HISTORY =
             Pattern.compile("history: (\\p{XDigit}{16}) (\\w+) (\\d+)\n");
+
+    private static final Pattern GROUP = Pattern.compile("group: (\\d+) (\\d+)\n");
+
+    private static final Pattern FORK = Pattern.compile("fork: (\\d+) (\\d+)\n");
 
     /** The id of a lineage's current history, as users see it, or {@link #UNKNOWN}. */
     static String historyOf(List<History> lineage) {
@@ -74,6 +97,22 @@ record BackupManifest(
                 .findFirst();
     }
 
+    /** Whether a group has a lower revision in another backup than in this one. */
+    boolean isAheadOf(SortedMap<Integer, Long> other) {
+        return revision > other.get(Groups.FIRST)
+                || revisions.entrySet().stream()
+                        .anyMatch(
+                                its ->
+                                        its.getValue()
+                                                > other.getOrDefault(its.getKey(), Long.MAX_VALUE));
+    }
+
+    /** Whether this backup is known to lack writes of an earlier one of its history. */
+    boolean hasForkedFrom(BackupManifest earlier) {
+        return history().equals(earlier.history())
+                && forks.stream().anyMatch(its -> its.contains(earlier.sequence));
+    }
+
     String encode() {
         var text = new StringBuilder("quorate backup manifest 1\n");
         text.append("sequence: " + sequence + "\n");
@@ -85,6 +124,8 @@ record BackupManifest(
             text.append(" " + its.origin().name().toLowerCase(Locale.ROOT));
             text.append(" " + its.baseRevision() + "\n");
         }
+        revisions.forEach((group, its) -> text.append("group: " + group + " " + its + "\n"));
+        for (Fork its : forks) text.append("fork: " + its.first() + " " + its.last() + "\n");
         var checksum = new CRC32C();
         checksum.update(text.toString().getBytes(UTF_8));
         return text + "crc32c: " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
@@ -104,13 +145,21 @@ record BackupManifest(
                                 Origin.valueOf(its.group(2).toUpperCase(Locale.ROOT)),
                                 Long.parseLong(its.group(3))));
             }
+            SortedMap<Integer, Long> revisions = new TreeMap<>();
+            for (Matcher its = GROUP.matcher(text); its.find(); )
+                revisions.put(Integer.parseInt(its.group(1)), Long.parseLong(its.group(2)));
+            List<Fork> forks = new ArrayList<>();
+            for (Matcher its = FORK.matcher(text); its.find(); )
+                forks.add(new Fork(Long.parseLong(its.group(1)), Long.parseLong(its.group(2))));
             var manifest =
                     new BackupManifest(
                             Long.parseLong(head.group(1)),
                             Long.parseLong(head.group(2)),
                             HexFormat.fromHexDigitsToLong(head.group(3)),
                             Long.parseLong(head.group(4)),
-                            List.copyOf(lineage));
+                            List.copyOf(lineage),
+                            revisions,
+                            List.copyOf(forks));
             return Optional.of(manifest).filter(its -> its.encode().equals(text));
         } catch (IllegalArgumentException _) {
             return Optional.empty();

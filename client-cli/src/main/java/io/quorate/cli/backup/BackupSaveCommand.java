@@ -24,6 +24,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 @Command(
         name = "save",
@@ -141,14 +143,15 @@ final class BackupSaveCommand extends Subcommand {
         Entry saved;
         try (var plain = new ScratchFile(tempDirectory())) {
             List<Lineage.History> before = historiesIfKnown(client);
-            revision = take(client, plain);
+            SortedMap<Integer, Long> revisions = take(client, plain);
+            revision = revisions.get(Groups.FIRST);
             cluster = lineage(client);
             requireInCurrentHistory(revision, before, cluster);
             saved =
                     upload(
                             store,
                             time,
-                            new Retention(cluster, earlier).nextManifest(revision),
+                            new Retention(cluster, earlier).nextManifest(revisions),
                             plain);
         }
         Retention retention;
@@ -220,8 +223,8 @@ final class BackupSaveCommand extends Subcommand {
         }
     }
 
-    /** Writes a backup and checks every byte. Returns the revision of group 1. */
-    private long take(KvClient client, ScratchFile file) throws IOException {
+    /** Writes a backup and checks every byte. Returns the revision of each group. */
+    private SortedMap<Integer, Long> take(KvClient client, ScratchFile file) throws IOException {
         var backup = new Backup(client, globals().endpoints(), OnFlaw.REFUSE, OnFlaw.REFUSE);
         try {
             backup.writeTo(file.out());
@@ -235,7 +238,9 @@ final class BackupSaveCommand extends Subcommand {
         }
         String warning = "the backup has only parts of some transactions: ";
         backup.whyTorn().ifPresent(why -> printNote(warning + why + "."));
-        return BackupFile.check(file.in()).get(Groups.FIRST).revision();
+        SortedMap<Integer, Long> revisions = new TreeMap<>();
+        BackupFile.check(file.in()).forEach((group, its) -> revisions.put(group, its.revision()));
+        return revisions;
     }
 
     private Entry upload(

@@ -60,7 +60,7 @@ final class NewestBackup {
         OptionalInt at = earlier.positionIn(newest.lineage());
         if (at.isEmpty()) return false;
         if (at.getAsInt() == newest.lineage().size() - 1)
-            return earlier.revision() <= newest.revision();
+            return earlier.revision() <= newest.revision() && !newest.hasForkedFrom(earlier);
         History next = newest.lineage().get(at.getAsInt() + 1);
         return earlier.sequence() < newest.firstSequence()
                 && (next.origin() == Origin.FAILOVER || earlier.revision() <= next.baseRevision());

@@ -1,11 +1,18 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.backup.BackupManifest.Fork;
 import io.quorate.cli.backup.BackupStore.Entry;
+import io.quorate.client.Groups;
 import io.quorate.client.Lineage;
 import io.quorate.client.Lineage.History;
 import io.quorate.client.Lineage.Origin;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Decides which backups at a destination are a cluster's own, and which of those have expired. All
@@ -17,6 +24,9 @@ final class Retention {
     private final List<Entry> entries;
     private final List<Entry> own;
 
+    /** The manifests that name forks. */
+    private final List<BackupManifest> afterForks;
+
     /**
      * @param cluster the cluster's histories, at a revision that its newest backup does not exceed
      * @param entries the backups and the remains of failed uploads, oldest first
@@ -24,7 +34,20 @@ final class Retention {
     Retention(Lineage cluster, List<Entry> entries) {
         this.cluster = cluster;
         this.entries = entries;
+        this.afterForks = manifests().filter(its -> !its.forks().isEmpty()).toList();
         this.own = entries.stream().filter(its -> isCurrent(its) || isBeforeFailover(its)).toList();
+    }
+
+    private Stream<BackupManifest> manifests() {
+        return entries.stream().flatMap(its -> its.manifest().stream());
+    }
+
+    private boolean isForked(BackupManifest backup) {
+        return afterForks.stream().anyMatch(later -> later.hasForkedFrom(backup));
+    }
+
+    private boolean isForked(Entry entry) {
+        return entry.manifest().filter(this::isForked).isPresent();
     }
 
     private String history() {
@@ -40,7 +63,8 @@ final class Retention {
     private boolean isCurrent(Entry entry) {
         return hasId()
                 && entry.history().equals(history())
-                && entry.revision() <= cluster.header().revision();
+                && entry.revision() <= cluster.header().revision()
+                && !isForked(entry);
     }
 
     /**
@@ -60,6 +84,7 @@ final class Retention {
                         .max()
                         .orElse(0);
         return since.stream().allMatch(its -> its.origin() == Origin.FAILOVER)
+                && !isForked(entry)
                 && entry.sequence() < last
                 && last < firstSequence();
     }
@@ -77,11 +102,35 @@ final class Retention {
                 .orElseGet(this::nextSequence);
     }
 
-    /** The manifest for the cluster's next backup, which has this revision of group 1. */
-    BackupManifest nextManifest(long revision) {
-        long clusterId = cluster.header().clusterId();
+    /** The manifest for the cluster's next backup, which has these revisions of its groups. */
+    BackupManifest nextManifest(SortedMap<Integer, Long> revisions) {
         return new BackupManifest(
-                nextSequence(), firstSequence(), clusterId, revision, cluster.histories());
+                nextSequence(),
+                firstSequence(),
+                cluster.header().clusterId(),
+                revisions.get(Groups.FIRST),
+                cluster.histories(),
+                revisions.tailMap(Groups.FIRST + 1),
+                hasId() ? forks(revisions) : List.of());
+    }
+
+    /**
+     * The backups that the next one does not continue. Each manifest passes them on, because the
+     * revisions show a fork only until the cluster has caught up.
+     */
+    private List<Fork> forks(SortedMap<Integer, Long> revisions) {
+        List<BackupManifest> earlier =
+                manifests().filter(its -> its.history().equals(history())).toList();
+        Set<Fork> forks = new LinkedHashSet<>();
+        for (BackupManifest backup : earlier) forks.addAll(backup.forks());
+        forks.removeIf(fork -> earlier.stream().noneMatch(its -> fork.contains(its.sequence())));
+        LongSummaryStatistics ahead =
+                earlier.stream()
+                        .filter(its -> its.isAheadOf(revisions) && !isForked(its))
+                        .mapToLong(BackupManifest::sequence)
+                        .summaryStatistics();
+        if (ahead.getCount() > 0) forks.add(new Fork(ahead.getMin(), ahead.getMax()));
+        return List.copyOf(forks);
     }
 
     /** The backups of the cluster's current history, which a schedule counts. */

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -82,7 +83,9 @@ final class BackupCommandTest {
             var store = new BackupStore(destination);
             var lineage =
                     List.of(new Lineage.History(cluster.historyId, Lineage.Origin.NEW_CLUSTER, 0));
-            var manifest = new BackupManifest(store.list().size() + 1, 1, 1, 0, lineage);
+            var manifest =
+                    new BackupManifest(
+                            store.list().size() + 1, 1, 1, 0, lineage, new TreeMap<>(), List.of());
             return store.add(time, ".qs", manifest, content, directory).name();
         }
     }

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What {@link Retention} keeps, and what {@link NewestBackup} takes, as histories come and go. */
 final class BackupHistoriesTest {
@@ -30,6 +32,7 @@ final class BackupHistoriesTest {
         private final long id;
         private final List<History> lineage = new ArrayList<>();
         private long revision;
+        private long ofGroup2;
 
         /** A cluster whose history has no id. */
         Cluster(long id) {
@@ -60,7 +63,9 @@ final class BackupHistoriesTest {
         Cluster save(int keep, String... names) {
             for (String name : names) {
                 revision++;
-                Entry saved = add(name, Optional.of(retention().nextManifest(revision)));
+                var revisions = new TreeMap<>(Map.of(1, revision, 2, ofGroup2));
+                String manifest = retention().nextManifest(revisions).encode();
+                Entry saved = add(name, BackupManifest.decode(manifest.lines().toList()));
                 destination.removeAll(retention().expired(keep, saved));
             }
             return this;
@@ -102,6 +107,22 @@ final class BackupHistoriesTest {
         cluster.revision = 0;
         cluster.save(1, "b1", "b2");
         assertLeft("a3 a4 b2", "none");
+        cluster.save(1, "b3", "b4", "b5");
+        assertLeft("a3 a4 b5", "none");
+    }
+
+    @Test
+    void aBackupThatIsAheadInAnyGroupStaysAfterTheClusterHasCaughtUp() {
+        Cluster cluster = newCluster(1).save(2, "a1");
+        cluster.ofGroup2 = 10;
+        cluster.save(2, "a2");
+        cluster.ofGroup2 = 5;
+        cluster.save(1, "b1");
+        assertLeft("a2 b1", "none");
+        cluster.ofGroup2 = 20;
+        cluster.save(1, "b2", "b3");
+        cluster.successor(Origin.FAILOVER, cluster.revision).save(1, "c1");
+        assertEquals("a2 b3 c1", names(destination));
     }
 
     @Test
