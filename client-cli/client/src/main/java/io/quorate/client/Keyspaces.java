@@ -398,6 +398,15 @@ public final class Keyspaces {
         return new KeyspaceDump(inGroupOf(keyspace)).save(state, out, isStillThere);
     }
 
+    /**
+     * Holds a consensus keyspace's history for a long read, until the result is closed. That needs
+     * the rights of {@link #save}, cluster version 10, and a keyspace without partitions. If the
+     * cluster refuses, the result holds nothing.
+     */
+    public HistoryHold holdHistory(Keyspace keyspace) {
+        return new HistoryHold(inGroupOf(keyspace));
+    }
+
     private KeyspaceState savable(String name) {
         KeyspaceState state = state(name);
         if (state.keyspace().ring().isPresent())

@@ -5,6 +5,7 @@ import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Header;
+import io.quorate.client.HistoryHold;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.KeyspaceState;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** One run of {@code kvctl export}. Other threads may only call {@link #progress}. */
-final class Export {
+final class Export implements AutoCloseable {
 
     private final KvClient client;
     private final KvClient latest;
@@ -42,6 +43,7 @@ final class Export {
     private final KeyspaceHistory history;
     private final boolean isRevisionGiven;
     private final AtomicLong progress = new AtomicLong();
+    private final Optional<HistoryHold> hold;
     private ExportHeader head;
     private long keysBefore;
     private long keysWithUnknownTtl;
@@ -68,6 +70,13 @@ final class Export {
                         .filter(its -> !its.areTogether(Keys.prefix(prefix)));
         int count = client.keyspaces().partitioning(keyspace).map(Partitioning::count).orElse(0);
         history = KeyspaceHistory.of(client, state);
+        hold =
+                isOfRing || count > 0 || isRevisionGiven
+                        ? Optional.empty()
+                        : Optional.of(latest.keyspaces().holdHistory(state.keyspace()))
+                                .filter(HistoryHold::isHeld);
+        // A hold keeps nothing from before it.
+        if (hold.isPresent()) now = client.range(first).header();
         head =
                 new ExportHeader(
                         cluster,
@@ -159,18 +168,38 @@ final class Export {
                         : partitions.isPresent()
                                 ? this::withTtlsOfPartitions
                                 : new ClusterTtlLookup(latest, "")::withTtls;
+        Bytes last = lastKey;
         try (var keys = new KeyCursor(reader, head.prefix(), lastKey)) {
             while (true) {
                 List<Entry> page = keys.nextPage(toEntries);
                 if (page.isEmpty()) return;
-                for (Entry entry : page) {
-                    if (entry.ttl() instanceof KeyTtl.Unknown) keysWithUnknownTtl++;
-                    lines.entry(entry);
-                }
-                lines.flush();
-                progress.addAndGet(page.size());
+                last = copy(page, lines);
             }
+        } catch (KvException why) {
+            if (why.reason() != Reason.COMPACTED || hold.isEmpty()) throw why;
         }
+        while (true) {
+            List<KeyValue> page = hold.orElseThrow().page(head.revision(), head.prefix(), last);
+            if (page.isEmpty()) return;
+            last = copy(toEntries.apply(page), lines);
+        }
+    }
+
+    /** Returns the page's last key. */
+    private Bytes copy(List<Entry> page, ExportWriter lines) throws IOException {
+        for (Entry entry : page) {
+            if (entry.ttl() instanceof KeyTtl.Unknown) keysWithUnknownTtl++;
+            lines.entry(entry);
+        }
+        lines.flush();
+        progress.addAndGet(page.size());
+        hold.ifPresent(HistoryHold::renewIfDue);
+        return page.getLast().key();
+    }
+
+    @Override
+    public void close() {
+        hold.ifPresent(HistoryHold::close);
     }
 
     /** Asks each partition for the leases of its keys. */

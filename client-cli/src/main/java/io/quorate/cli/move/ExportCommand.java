@@ -75,7 +75,7 @@ public final class ExportCommand extends MoveCommand {
                         keyspace(),
                         isGiven("--partition") ? OptionalLong.of(partition) : OptionalLong.empty(),
                         prefix());
-        try {
+        try (export) {
             if (file.equals(STANDARD_STREAM)) print(export);
             else save(export);
             if (export.keysWithUnknownTtl() > 0) warnOfUnknownTtls(export);

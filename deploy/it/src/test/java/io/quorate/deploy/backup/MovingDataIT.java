@@ -184,6 +184,25 @@ class MovingDataIT {
         assertHas("exported 3 keys", kvctl(0, "export --resume " + file, "").text());
     }
 
+    /** The keys of the prefix are two pages, between two pages of other keys. */
+    @Test
+    void anExportOutlastsACompaction() {
+        for (String key : List.of("j", "k", "k1", "l", "m"))
+            store.put(utf8(key), filled(1 << 20, 'v'));
+        Runnable compact =
+                () -> {
+                    store.delete(utf8("k1"));
+                    store.history().compact(store.put(utf8("k"), utf8("new")).header().revision());
+                };
+        String[] command = {"export", "--keyspace", keyspace, "--prefix", "k"};
+
+        String export =
+                InProcessKvctl.kvctl(cluster.endpoints(), compact, command).expect(0).text();
+
+        assertHas("imported 2 keys", kvctl(0, "import", export).text());
+        assertEquals(Set.of(filled(1 << 20, 'v')), Set.copyOf(held().values()));
+    }
+
     @Test
     void anImportResumesAndWritesEachKeyOnce() {
         String command = "import --checkpoint " + file;
