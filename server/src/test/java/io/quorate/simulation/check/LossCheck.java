@@ -2,6 +2,7 @@ package io.quorate.simulation.check;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
@@ -35,6 +36,9 @@ public final class LossCheck {
 
     private final Map<TxnId, Set<GroupId>> prepared = new TreeMap<>();
     private final Map<TxnId, Set<GroupId>> finished = new TreeMap<>();
+
+    /** The groups that have held a prepared part, and a record that it is committed. */
+    private final Map<TxnId, Set<GroupId>> finishing = new TreeMap<>();
 
     LossCheck(SimulatedGroups groups) {
         this.groups = groups;
@@ -86,7 +90,17 @@ public final class LossCheck {
                         (id, part) -> {
                             if (part instanceof PartState.Prepared) note(prepared, id, group);
                             if (part instanceof PartState.Finished) note(finished, id, group);
+                            if (part instanceof PartState.Prepared
+                                    && state.txns().termination(id.coordinator()).isCommitted(id))
+                                note(finishing, id, group);
                         });
+    }
+
+    /** One batch may finish a part and remove it, so that no state shows it as finished. */
+    void applies(GroupId group, Command command) {
+        if (command instanceof Command.Finish(TxnId id)
+                && finishing.getOrDefault(id, Collections.emptySet()).contains(group))
+            note(finished, id, group);
     }
 
     private static void note(Map<TxnId, Set<GroupId>> seen, TxnId id, GroupId group) {

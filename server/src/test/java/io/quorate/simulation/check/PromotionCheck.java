@@ -182,12 +182,15 @@ public final class PromotionCheck {
                     group,
                     before);
             kept.applies(group, entry);
-            if (entry.index() > cut(group) && entry.kind() == Entry.Kind.COMMAND)
+            if (entry.index() > cut(group) && entry.kind() == Entry.Kind.COMMAND) {
+                Command command = CommandCodec.decode(entry.payload());
                 InvariantViolation.require(
-                        !(CommandCodec.decode(entry.payload()) instanceof Command.Once),
+                        !(command instanceof Command.Once),
                         "%s applies %s of the old site after the promotion",
                         host.id(),
                         entry);
+                losses.applies(group, command);
+            }
             if (entry.index() - 1 == cut(group))
                 InvariantViolation.require(
                         entry.kind() == Entry.Kind.MEMBERSHIP
