@@ -12,7 +12,7 @@ import java.util.List;
 /** The first seeds of {@link SimulationTest}, for the quick tier. */
 final class QuickSimulationTest {
 
-    private static final int SEEDS = 15;
+    private static final int SEEDS = 6;
 
     @ParameterizedTest
     @EnumSource(EngineKind.class)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class ClockOffsetsTest {
         read(2, 0, 0);
         assertEquals(0, correction(0, TWO_DAYS), "half of all clocks may be right");
         read(3, 0, 0);
-        assertEquals(-TWO_DAYS, correction(0, TWO_DAYS), 1_000);
+        assertNear(-TWO_DAYS, correction(0, TWO_DAYS), 1_000);
     }
 
     @Test
@@ -58,7 +59,7 @@ final class ClockOffsetsTest {
         read(1, 0, 0);
         assertEquals(0, correction(0, 240_000));
         assertEquals(0, correction(3_600 * SECOND_MICROS, SECOND_MICROS));
-        assertEquals(TWO_DAYS, correction(3_600 * SECOND_MICROS, -TWO_DAYS), 1_000);
+        assertNear(TWO_DAYS, correction(3_600 * SECOND_MICROS, -TWO_DAYS), 1_000);
     }
 
     @Test
@@ -67,7 +68,7 @@ final class ClockOffsetsTest {
         read(0, 0, 0);
         read(1, 0, 0);
         offsets.add(PEERS.getFirst(), 0, 2_000_000_000, NOW + 2 * SECOND_MICROS);
-        assertEquals(
+        assertNear(
                 0,
                 offsets.offset(PEERS.getFirst(), 2_000_000_000, NOW + 2 * SECOND_MICROS)
                         .orElseThrow()
@@ -86,8 +87,8 @@ final class ClockOffsetsTest {
         offsets.setPeers(PEERS.subList(0, 2));
         assertEquals(0, offsets.read(0, NOW).earliestMillis());
         read(0, 0, 0);
-        assertEquals(NOW / 1_000, offsets.read(0, NOW + TWO_DAYS).earliestMillis(), 1);
-        assertEquals(NOW / 1_000, offsets.read(0, NOW - TWO_DAYS).latestMillis(), 1);
+        assertNear(NOW / 1_000, offsets.read(0, NOW + TWO_DAYS).earliestMillis(), 1);
+        assertNear(NOW / 1_000, offsets.read(0, NOW - TWO_DAYS).latestMillis(), 1);
     }
 
     /** A clock with a constant offset and drift. */
@@ -98,6 +99,7 @@ final class ClockOffsetsTest {
     }
 
     @Test
+    @Tag("slow")
     void theTruthLiesWithinTheErrorAndAWrongMinorityMovesNobody() {
         for (int seed = 1; seed <= 20_000; seed++) simulate(seed);
     }
@@ -179,6 +181,11 @@ final class ClockOffsetsTest {
         read(0, 0, 0);
         assertEquals(0, offsets.read(0, NOW).earliestMillis());
         offsets.setLearners(PEERS.subList(2, 5));
-        assertEquals(NOW / 1_000, offsets.read(0, NOW).earliestMillis(), 1);
+        assertNear(NOW / 1_000, offsets.read(0, NOW).earliestMillis(), 1);
+    }
+
+    /** JUnit would compare these as floats, which are too coarse for times. */
+    private static void assertNear(long expected, long actual, long error) {
+        assertTrue(Math.abs(expected - actual) <= error, () -> actual + " is not " + expected);
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.raft.RaftConfig;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ class EngineComparisonTest {
     }
 
     @Test
+    @Tag("slow")
     void paxosRespondsSoonerWhenMessagesAreLost() {
         for (int seed = 1; seed <= 5; seed++) {
             assertTrue(p99UnderLoss(PAXOS, seed) < p99UnderLoss(RAFT, seed), "seed " + seed);

@@ -11,6 +11,7 @@ import io.quorate.core.placement.PlacementChange;
 import io.quorate.core.placement.ReplicaMove.Reason;
 import io.quorate.core.planner.NodeState.Health;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ final class MovePlannerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
+    @Tag("slow")
     void aJoiningNodeGetsItsShareOfAThousandGroupsWithFewMoves(int zones) {
         int nodes = 64;
         var cluster = new PlannedCluster(3).grow(nodes - 1, zones).create(1_000);

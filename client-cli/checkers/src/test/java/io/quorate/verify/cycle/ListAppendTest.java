@@ -17,6 +17,7 @@ import io.quorate.verify.SimulatedStore.Shape;
 import io.quorate.verify.SimulatedStore.Use;
 import io.quorate.verify.Verdict;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class ListAppendTest {
     private static final int SEEDS = 20_000;
 
     @Test
+    @Tag("slow")
     void agreesWithBruteForceOnSmallHistories() {
         int wrong = 0;
         TreeSet<String> names = new TreeSet<>();
@@ -84,6 +86,7 @@ class ListAppendTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongHistoryOfSingleOperationsHolds() {
         Shape shape = new Shape(Use.LIST, 20, 20, 20_000, 0, 0.02, 0.02);
         History history = SimulatedStore.history(1, shape);
@@ -251,7 +254,8 @@ class ListAppendTest {
                         """);
         assertEquals(
                 """
-                G1c: circular information flow: each comes before the next, and the last before the first
+                G1c: circular information flow: each comes before the next, and the last \
+                before the first
                     #0 appended 1 to x, where it was read (#1)
                     #1 appended 2 to y, where it was read (#0)
                     #0 client 1: {append 1 to x; read list y} -> {done; [2]} [1 .. 3]
