@@ -113,8 +113,10 @@ final class MemberChecksTest {
         nodes.start(1, "--initial-cluster=n1=" + nodes.config(1).addresses().peerListen());
         until("put greeting hello", 0, "stored");
         nodes.start(2, "--new-cluster-wait=1s");
-        nodes.start(3, "--new-cluster-wait=1s");
         entrance = 2;
+        // The wait begins when n3 accepts n2, and n1's refusal must come before it ends.
+        until("get greeting --timeout 1s", 3, "n1 holds the data of another one");
+        nodes.start(3, "--new-cluster-wait=1s");
         until("get greeting --timeout 1s", 3, "n1 holds the data of another one");
         until("health --timeout 1s", 3, "unavailable");
         nodes.stop(1);

@@ -36,6 +36,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 /** Nothing that resumes goes on in a new keyspace that has the name of a deleted one. */
 @Timeout(600)
@@ -99,7 +100,7 @@ class ResumedReadsIT {
         "PARTITIONS, PARTITIONS, a"
     })
     void aWatchThatWasCutOffEnds(Kind before, Kind after, String prefix) {
-        String name = "watched-" + before.ordinal() + after.ordinal() + prefix.length();
+        String name = (before + "-" + after + prefix.length()).toLowerCase(Locale.ROOT);
         create(name, before);
         // A new client knows no group, so the member routes its watch by the keyspace's name.
         try (TcpProxy proxy = TcpProxy.to(cluster.endpoints());
@@ -109,9 +110,16 @@ class ResumedReadsIT {
             proxy.block(_ -> true);
             recreate(name, after);
             proxy.block(_ -> false);
-            KvException why = assertThrows(KvException.class, () -> watch.poll(DEADLINE));
+            KvException why = assertThrows(KvException.class, () -> skipProgress(watch));
             assertEquals(Reason.KEYSPACE_NOT_FOUND, why.reason(), why::toString);
         }
+    }
+
+    /** Each partition reports its own progress. No change may come. */
+    private static void skipProgress(Watch watch) {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        while (System.nanoTime() - end < 0)
+            assertEquals(List.of(), watch.poll(DEADLINE).orElseThrow().changes());
     }
 
     @Test

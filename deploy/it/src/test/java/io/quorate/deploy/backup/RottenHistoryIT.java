@@ -94,7 +94,7 @@ class RottenHistoryIT {
                     cluster.kvctl(0, "get", "--keyspace", "other", "key", "--revision", "1")
                             .text());
             client.put(KEY, KEY);
-            cluster.kvctl(0, "digest");
+            Eventually.holds(() -> cluster.kvctl(0, "digest"));
         }
     }
 

@@ -279,11 +279,13 @@ class KeepRevisionsIT {
 
     @Test
     void aFollowerLeavesAConnectionThatAProxyHasDropped() {
+        // The short timeout also limits the follower's first call, so the group must have a leader.
+        client.keyspaces().state(keyspace);
         try (var proxy = TcpProxy.to(etcd.address());
                 var follower =
                         new BackgroundKvctl(
                                 cluster.endpoints(),
-                                importFrom(proxy.address(), "--follow", "--timeout=2s"))) {
+                                importFrom(proxy.address(), "--follow", "--timeout=5s"))) {
             follower.awaitPrinted(" 0 behind");
             proxy.forgetConnections();
             follower.awaitPrinted("at revision " + source.put(bytes("a"), ALL) + ", 0 behind");
@@ -375,7 +377,10 @@ class KeepRevisionsIT {
                             while (!isOver.get()) source.put(bytes("busy"), ALL);
                         });
         try {
-            assertPrints(1, "stop etcd's writers; the keyspace stays loading", command(keyspace));
+            assertPrints(
+                    1,
+                    "stop etcd's writers; the keyspace stays loading",
+                    importFrom(etcd.address(), "--quiet-period=1h"));
         } finally {
             isOver.set(true);
             writes.join();

@@ -8,6 +8,7 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Placement;
+import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.InProcessKvctl;
@@ -119,7 +120,11 @@ class LostReplicasIT {
             assertLost(kvctl(asked, "group describe again"), "again");
             assertLost(kvctl(asked, "export --keyspace users"), "users");
             kvctl(asked, "snapshot save " + folder.resolve("backup")).expect(3);
-            assertTrue(kvctl(asked, "health").expect(1).text().contains("(gone) is lost"));
+            Eventually.holds(
+                    () -> {
+                        String health = kvctl(asked, "health").expect(1).text();
+                        assertTrue(health.contains("(gone) is lost"), health);
+                    });
             kvctl(asked, "member add --learner n4=127.0.0.1:1 --dry-run").expect(0);
             assertTrue(
                     kvctl(asked, "keyspace delete gone")
@@ -131,8 +136,10 @@ class LostReplicasIT {
                 kvctl(asked, "keyspace recover " + name).expect(1);
                 kvctl(asked, "keyspace recover " + name + " --accept-data-loss").expect(0);
             }
-            long left = client.keyspaces().describe("users").keyspace().keys();
+            // These reads wait for the first leaders of the groups that have begun again.
+            int left = client.keyspace("users").range(RangeQuery.prefix(Bytes.EMPTY)).kvs().size();
             assertTrue(left > 0 && left < 30, () -> left + " keys are left");
+            assertEquals(left, client.keyspaces().describe("users").keyspace().keys());
             assertTrue(client.keyspaces().describe("again").header().revision() > revision);
             kvctl(asked, "get key --keyspace again").expect(1);
             assertTrue(

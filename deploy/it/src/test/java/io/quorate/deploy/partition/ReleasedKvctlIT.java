@@ -124,7 +124,8 @@ class ReleasedKvctlIT {
         var fourth = new ReleasedKvctl(ReleasedDistribution.FOURTH);
         try (var cluster = LocalCluster.startedWithStableLeader("released-kvctl", 3);
                 var threads = Executors.newCachedThreadPool()) {
-            cluster.awaitNewestVersion();
+            // A move could leave the outcome of a command unknown.
+            cluster.kvctl(0, "placement", "pause");
             List<Future<List<String>>> runs = new ArrayList<>();
             for (Kind kind : KINDS) {
                 // Two runs in group 1 would compact each other's revisions.
