@@ -17,16 +17,19 @@ import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.ReleasedDistribution;
+import io.quorate.deploy.harness.ReleasedKvctl;
 
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * A cluster of a release with groups has one keyspace of each kind. It is upgraded member by member
@@ -53,7 +56,7 @@ class GroupUpgradeIT {
         ReleasedDistribution.FOURTH + ", " + ClusterVersion.WITH_PLACEMENT
     })
     @Timeout(900)
-    void nothingIsLostInAnyKindOfKeyspace(String release, int itsVersion) {
+    void nothingIsLostInAnyKindOfKeyspace(String release, int itsVersion) throws IOException {
         Path old = ReleasedDistribution.home(release);
         try (var cluster = LocalCluster.of("group-upgrade-" + release, 3);
                 var client = LongTimeoutClient.of(cluster.endpoints());
@@ -86,22 +89,26 @@ class GroupUpgradeIT {
                 writers.values().forEach(RecordingWriter::close);
             }
             writers.forEach((name, writer) -> assertHolds(client.keyspace(name), name, writer));
-            String kvctl = Distribution.program(old, "kvctl").toString();
-            var variables = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_TIMEOUT", "60s");
+            Function<String, ProgramResult> put = oldPut(release, cluster.endpoints());
             for (String name : writers.keySet()) {
-                ProgramResult.run(
-                                kvctl,
-                                variables,
-                                new byte[0],
-                                "put",
-                                "--keyspace",
-                                name,
-                                "old",
-                                "kvctl")
-                        .expect(0);
+                put.apply(name).expect(0);
                 assertEquals("kvctl\n", cluster.kvctl(0, "get", "--keyspace", name, "old").text());
             }
         }
+    }
+
+    /** A put into a keyspace by a release's kvctl. Only the second release needs a process. */
+    private static Function<String, ProgramResult> oldPut(String release, String endpoints)
+            throws IOException {
+        if (!release.equals(ReleasedDistribution.SECOND)) {
+            var kvctl = new ReleasedKvctl(release);
+            return name -> kvctl.run(endpoints, name, "put", "old", "kvctl");
+        }
+        String kvctl = Distribution.program(ReleasedDistribution.home(release), "kvctl").toString();
+        var variables = Map.of("KVCTL_ENDPOINTS", endpoints, "KVCTL_TIMEOUT", "60s");
+        return name ->
+                ProgramResult.run(
+                        kvctl, variables, new byte[0], "put", "--keyspace", name, "old", "kvctl");
     }
 
     /** The rings of the second release take no batches, so this client has to find that out. */
