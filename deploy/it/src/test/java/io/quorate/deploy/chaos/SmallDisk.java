@@ -83,9 +83,7 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Fills the disk: claims most of it, which is quick, and writes until the rest is gone. */
     public void fill() {
-        long most = mounted.toFile().getUsableSpace() - WRITTEN_BYTES;
-        SystemCommands.succeeds(
-                List.of("fallocate", "--length", Long.toString(most), filler.toString()));
+        fillUpTo(WRITTEN_BYTES);
         SystemCommands.succeeds(
                 List.of(
                         "dd",
@@ -94,6 +92,13 @@ public final class SmallDisk implements AutoCloseable {
                         "bs=1M",
                         "oflag=append",
                         "conv=notrunc"));
+    }
+
+    /** Claims all of the free space but this much. */
+    public void fillUpTo(long freeBytes) {
+        long most = mounted.toFile().getUsableSpace() - freeBytes;
+        SystemCommands.succeeds(
+                List.of("fallocate", "--length", Long.toString(most), filler.toString()));
     }
 
     /** Frees the space again. */

@@ -14,18 +14,18 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /** Flips single bits at seeded places in the files of a node that is down, and prints each. */
-final class BitFlipper {
+public final class BitFlipper {
 
     private final SplittableRandom random;
 
-    BitFlipper() {
+    public BitFlipper() {
         long seed = Long.getLong("quorate.seed", 1);
         System.out.println("repeat with -Dquorate.seed=" + seed);
         this.random = new SplittableRandom(seed);
     }
 
     /** The files below a directory whose names match a pattern. There must be some. */
-    static List<Path> files(Path directory, String names) {
+    public static List<Path> files(Path directory, String names) {
         try (Stream<Path> all = Files.walk(directory)) {
             List<Path> found =
                     all.filter(file -> file.getFileName().toString().matches(names))
@@ -86,7 +86,7 @@ final class BitFlipper {
     }
 
     /** Flips a bit in a half-open range of bytes. */
-    void flip(Path file, int from, int to) {
+    public void flip(Path file, int from, int to) {
         int at = random.nextInt(from, to);
         int bit = random.nextInt(Byte.SIZE);
         System.out.println("flips bit " + bit + " of byte " + at + " in " + file);

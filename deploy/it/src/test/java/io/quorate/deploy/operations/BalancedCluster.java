@@ -137,11 +137,15 @@ final class BalancedCluster implements AutoCloseable {
 
     /** The groups of a placed or partitioned keyspace. */
     List<Placement.Group> placedGroups(KeyspaceKind kind) {
+        return placedGroups(kind.keyspace());
+    }
+
+    List<Placement.Group> placedGroups(String keyspace) {
         List<Placement.Group> groups =
                 client.placement().status().groups().stream()
-                        .filter(group -> group.keyspace().equals(kind.keyspace()))
+                        .filter(group -> group.keyspace().equals(keyspace))
                         .toList();
-        assertFalse(groups.isEmpty(), () -> "no group of " + kind.keyspace() + " is listed");
+        assertFalse(groups.isEmpty(), () -> "no group of " + keyspace + " is listed");
         return groups;
     }
 

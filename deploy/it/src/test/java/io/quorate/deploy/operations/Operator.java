@@ -14,6 +14,7 @@ import io.quorate.deploy.harness.TestCertificates;
 
 import tools.jackson.databind.JsonNode;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -31,6 +32,7 @@ final class Operator {
     private final StepChecks checks;
     private final Random random;
     private int backups;
+    private int destinations;
     private int deployments;
 
     Operator(BalancedCluster cluster, ClientLoad load, StepChecks checks, Random random) {
@@ -95,7 +97,10 @@ final class Operator {
         if (OperatedMember.isThisBuild()) cluster.change("member drain --wait " + member.id);
     }
 
-    /** A replica of the placed group moves by hand, and then a drain moves its leader's. */
+    /**
+     * A replica of the placed group moves by hand, and then a drain moves its leader's. Meanwhile a
+     * backup goes to a destination that another cluster has used.
+     */
     void moveReplicas() {
         List<String> holders = cluster.placedGroups(KeyspaceKind.PLACED).getFirst().replicas();
         String free = draw(cluster.ids().stream().filter(id -> !holders.contains(id)).toList());
@@ -106,15 +111,56 @@ final class Operator {
         load.audit();
         OperatedMember leader = cluster.member(leader(KeyspaceKind.PLACED));
         assertRefused("member remove " + leader.id, "WOULD_LOSE_QUORUM", "member drain");
+        var destination = new SharedDestination(cluster, "shared-" + ++destinations);
+        cluster.change("member drain " + leader.id);
+        destination.save();
         drain(leader);
         cluster.change("member drain --cancel " + leader.id);
+        destination.fetchOwn();
     }
 
-    private void replace(OperatedMember old) {
+    private void replace(OperatedMember old, String... options) {
         OperatedMember added = cluster.provision(cluster.newId());
-        cluster.change("member replace " + old.id + " " + added.process().member());
+        String replace = "member replace " + old.id + " " + added.process().member();
+        cluster.change(replace + " " + String.join(" ", options));
         join(added);
         retire(old);
+    }
+
+    /** The new member's port is mistyped, and corrected before the member starts. */
+    private void replaceWithTypo(OperatedMember old) {
+        OperatedMember added = cluster.provision(cluster.newId());
+        String mistyped = added.id + "=" + added.process().httpAddress();
+        cluster.change("member replace " + old.id + " " + mistyped);
+        cluster.change("member update " + added.process().member());
+        join(added);
+        retire(old);
+    }
+
+    /** All disks are full, and a new node takes a replica. It leaves once there is space again. */
+    void addToFullCluster() {
+        cluster.members().forEach(member -> member.disk.fillToReserve());
+        Eventually.holds(
+                () -> {
+                    String health = cluster.kvctl("health --all").text();
+                    for (String id : cluster.ids())
+                        assertTrue(health.contains(id + " " + MemberCondition.FULL.health), health);
+                });
+        OperatedMember added = cluster.provision(cluster.newId());
+        cluster.change("member add --learner " + added.process().member());
+        join(added);
+        Eventually.holds(
+                () ->
+                        assertTrue(
+                                cluster.client.placement().status().groups().stream()
+                                        .anyMatch(group -> group.replicas().contains(added.id)),
+                                "no replica has moved to the new node"));
+        cluster.members().forEach(member -> member.disk.free());
+        load.awaitService();
+        load.excuseCallsUnderWay();
+        drain(added);
+        cluster.change("member remove " + added.id + " --wait");
+        retire(added);
     }
 
     private void join(OperatedMember added) {
@@ -129,7 +175,7 @@ final class Operator {
     }
 
     private void retire(OperatedMember removed) {
-        removed.stop();
+        if (removed.condition != MemberCondition.DOWN) removed.stop();
         cluster.discard(removed);
         assertRefused("member add " + removed.process().member(), "UNFIT_CHANGE", removed.id);
     }
@@ -348,7 +394,42 @@ final class Operator {
                 "data directory",
                 () -> BalancedCluster.kvctlAt(address, "put key value --timeout 2s"));
         saveBackup();
-        replace(victim);
+        if (OperatedMember.isThisBuild()) replaceWithTypo(victim);
+        else replace(victim);
+    }
+
+    /** A keyspace loses its only copy with a member. It is lost until it begins again, empty. */
+    void loseGroup() {
+        cluster.change("placement pause");
+        create(cluster, "single", "--group new --copies 1");
+        cluster.change("put key old --keyspace single");
+        long revision = cluster.query("get key --keyspace single").at("/header/revision").asLong();
+        OperatedMember victim =
+                cluster.member(cluster.placedGroups("single").getFirst().replicas().getFirst());
+        victim.kill();
+        victim.condition = MemberCondition.DOWN;
+        load.excuseCallsUnderWay();
+        cluster.change("placement resume");
+        replace(victim, "--force");
+        Eventually.holds(() -> assertRefused("get key --keyspace single", "KEYSPACE_LOST", ""));
+        load.awaitService();
+        cluster.change("keyspace recover single --accept-data-loss");
+        Eventually.holds(() -> cluster.query("range --prefix= --keyspace single"));
+        var read = cluster.client.keyspace("single").get(Bytes.utf8("key"));
+        assertTrue(read.kv().isEmpty() && read.header().revision() > revision, read::toString);
+        cluster.change("keyspace delete single");
+    }
+
+    /** A bit flips in each store of a member while it is down. It repairs them all by itself. */
+    void flipBits() {
+        OperatedMember victim = drawVictim();
+        stopSafely(victim);
+        List<Path> damaged = victim.disk.flipBits();
+        victim.start();
+        Eventually.holds(
+                () -> assertEquals(List.of(), damaged.stream().filter(Files::exists).toList()));
+        assertTrue(victim.process().log().contains("is damaged"));
+        victim.process().awaitReady();
     }
 
     void fillDisk() {

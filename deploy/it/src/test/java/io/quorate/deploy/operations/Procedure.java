@@ -24,6 +24,9 @@ enum Procedure {
     LOST_DISK(Operator::loseDisk),
     FULL_DISK(Operator::fillDisk, Reason.NO_SPACE),
     HUNG_DISK(Operator::hangDisk),
+    FLIPPED_BIT(Operator::flipBits, Reason.STATE_UNSOUND),
+    LOST_GROUP(Operator::loseGroup),
+    ADD_TO_FULL(Operator::addToFullCluster, Reason.NO_SPACE),
     ROTATE_CA(Operator::rotateCa),
     CHANGE_RIGHTS(Operator::changeRights),
     UNAUTHENTICATED(Operator::meetUnauthenticatedCallers),
@@ -43,6 +46,10 @@ enum Procedure {
     /** The steps of the full tier. All steps of one seed would take a third of its time. */
     static final List<Procedure> OF_EVERY_BUILD =
             List.of(FULL_DISK, MOVE_REPLICAS, LOST_DISK, RESTORE_KEYSPACE);
+
+    /** Releases before 0.5.0 cannot do these. */
+    private static final List<Procedure> OF_THIS_BUILD =
+            List.of(FLIPPED_BIT, LOST_GROUP, ADD_TO_FULL);
 
     private static final List<Procedure> OF_SECURITY =
             List.of(ROTATE_CA, CHANGE_RIGHTS, UNAUTHENTICATED);
@@ -86,6 +93,7 @@ enum Procedure {
             all.removeAll(OF_SECURITY);
             all.removeAll(OF_DISASTERS);
             all.removeAll(List.of(ALTER, MOVE_REPLICAS, RESTORE_KEYSPACE));
+            if (!OperatedMember.isThisBuild()) all.removeAll(OF_THIS_BUILD);
             Collections.shuffle(all, random);
             drawn.addAll(all);
         }
