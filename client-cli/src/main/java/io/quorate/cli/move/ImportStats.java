@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** Counts the keys that an import has stored, skipped or refused, across resumed runs. */
 final class ImportStats {
@@ -24,10 +25,13 @@ final class ImportStats {
      */
     static final String WITNESS = "witness";
 
+    private static final String CHECKSUM = "checksum";
+
     private final Map<KeyOutcome, Long> counts = new EnumMap<>(KeyOutcome.class);
     private long bytes;
     private Bytes lastKey = Bytes.EMPTY;
     private Bytes witness = Bytes.EMPTY;
+    private OptionalLong checksum = OptionalLong.of(0);
 
     void add(Entry entry, KeyOutcome outcome) {
         counts.merge(outcome, 1L, Long::sum);
@@ -35,6 +39,8 @@ final class ImportStats {
         if (outcome == KeyOutcome.STORED && entry.ttl() instanceof KeyTtl.Endless)
             witness = entry.key();
         lastKey = entry.key();
+        if (checksum.isPresent())
+            checksum = OptionalLong.of(checksum.getAsLong() + entry.checksum());
     }
 
     long count(KeyOutcome outcome) {
@@ -54,12 +60,13 @@ final class ImportStats {
 
     Source.Position position(long revision) {
         long entries = counts.values().stream().mapToLong(Long::longValue).sum();
-        return new Source.Position(revision, entries, lastKey);
+        return new Source.Position(revision, entries, lastKey, checksum);
     }
 
     void write(Json json) {
         for (KeyOutcome outcome : KeyOutcome.values()) json.field(outcome.name(), count(outcome));
         json.field("bytes", bytes);
+        checksum.ifPresent(sum -> json.field(CHECKSUM, sum));
         json.field("last_key", Base64.getEncoder().encodeToString(lastKey.toArray()));
         json.field(WITNESS, Base64.getEncoder().encodeToString(witness.toArray()));
     }
@@ -74,6 +81,8 @@ final class ImportStats {
             counts.put(outcome, saved.count(outcome.name()));
         }
         bytes = saved.count("bytes");
+        checksum =
+                saved.has(CHECKSUM) ? OptionalLong.of(saved.count(CHECKSUM)) : OptionalLong.empty();
         lastKey = saved.base64("last_key");
         witness = saved.base64(WITNESS);
     }

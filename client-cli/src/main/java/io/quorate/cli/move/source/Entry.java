@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * A key that is being copied from one store to another.
@@ -35,6 +36,14 @@ public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> si
     /** Receives the entries of a source, in order. */
     public interface Sink {
         void accept(Entry entry) throws IOException;
+    }
+
+    /** A checksum of the key and its first value. */
+    public long checksum() {
+        var crc = new CRC32C();
+        crc.update(key.toArray());
+        value.ifPresent(its -> crc.update(its.toArray()));
+        return crc.getValue();
     }
 
     public int bytes() {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** A running etcd, read page by page at one revision. */
@@ -32,6 +33,7 @@ public final class EtcdSource implements Source {
     private final EtcdClient etcd;
     private final Bytes readableKey;
     private int pageKeys = PAGE_KEYS_FIRST;
+    private BooleanSupplier isInterrupted = () -> false;
 
     /**
      * Creates a source that connects to etcd at its first request. The timeout is per request. To
@@ -46,6 +48,7 @@ public final class EtcdSource implements Source {
 
     @Override
     public Checked check(BooleanSupplier isInterrupted) {
+        this.isInterrupted = isInterrupted;
         try {
             var now = etcd.readKey(readableKey).getHeader();
             String identity = "etcd " + Long.toHexString(now.getClusterId());
@@ -58,13 +61,12 @@ public final class EtcdSource implements Source {
     @Override
     public List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException {
         try {
-            // Each etcd with the default name and peer URL has the same cluster id.
-            if (after.entries() > 0 && etcd.get(after.lastKey(), after.revision()).isEmpty())
+            if (after.entries() > 0 && !hasKeysUpTo(after, prefix))
                 throw new MoveException(
                         Why.CANNOT_RESUME,
                         "the checkpoint is of another etcd, since etcd at "
                                 + address
-                                + " lacks its last key: check the address, or delete the"
+                                + " had other keys or values: check the address, or delete the"
                                 + " checkpoint to begin again");
             Bytes start = after.entries() == 0 ? prefix : successor(after.lastKey());
             while (true) {
@@ -76,6 +78,24 @@ public final class EtcdSource implements Source {
             }
         } catch (StatusRuntimeException failed) {
             throw stopped(failed.getStatus());
+        }
+    }
+
+    /**
+     * Reads again what an earlier run has copied, because each etcd with the default name and peer
+     * URL has the same cluster id.
+     */
+    private boolean hasKeysUpTo(Position done, Bytes prefix) {
+        if (done.checksum().isEmpty()) return etcd.get(done.lastKey(), done.revision()).isPresent();
+        long sum = 0;
+        for (Bytes start = prefix; ; ) {
+            MoveException.check(isInterrupted);
+            RangeResponse page = page(start, successor(done.lastKey()), done.revision());
+            var kvs = EtcdClient.kvs(page);
+            for (var kv : kvs)
+                sum += new Entry(kv.key(), Optional.of(kv.value()), KeyTtl.ENDLESS).checksum();
+            if (!page.getMore()) return sum == done.checksum().getAsLong();
+            start = successor(kvs.getLast().key());
         }
     }
 

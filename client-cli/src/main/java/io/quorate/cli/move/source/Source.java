@@ -5,6 +5,7 @@ import io.quorate.client.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /** Where an import gets its keys. It gives the same keys in the same order each time. */
@@ -13,8 +14,10 @@ public interface Source extends Closeable {
     /**
      * An import's progress: the revision that it reads (0 if the source has none), how many entries
      * it has processed, and the key of the last one.
+     *
+     * @param checksum the sum of their {@link Entry#checksum}s; empty if an earlier release began
      */
-    record Position(long revision, long entries, Bytes lastKey) {}
+    record Position(long revision, long entries, Bytes lastKey, OptionalLong checksum) {}
 
     /**
      * The result of checking an import's source.

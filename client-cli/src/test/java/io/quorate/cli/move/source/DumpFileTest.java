@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 
@@ -35,7 +36,8 @@ final class DumpFileTest {
     private static final String BEGIN = "{\"export\":\"begin\",\"format\":1}\n";
     private static final String KEY = "{\"key\":\"é\",\"value\":\"😀\"}\n";
     private static final String END = "{\"export\":\"end\",\"keys\":1}";
-    private static final Source.Position START = new Source.Position(0, 0, Bytes.EMPTY);
+    private static final Source.Position START =
+            new Source.Position(0, 0, Bytes.EMPTY, OptionalLong.empty());
 
     @TempDir private Path directory;
     private List<String> warnings = List.of();
@@ -231,7 +233,8 @@ final class DumpFileTest {
     void redisHasRowsAndHashes() throws IOException {
         String dump =
                 """
-                [["list",null,-1],["bin","\377\\u0000\\n\\u0007\\b\\t\\r\\f\177",-1],["ttl","v",3599728]]
+                [["list",null,-1],["bin","\377\\u0000\\n\\u0007\\b\\t\\r\\f\177",-1],\
+                ["ttl","v",3599728]]
                 {"a":"\303\251\\\\n","key":""}
                 """;
         assertEquals(

@@ -37,6 +37,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -231,7 +233,16 @@ class MovingDataIT {
         limitKeys(150);
         kvctl(4, command, "");
         limitKeys(0);
+        etcd.ctl("put k10 new", "");
         etcd.ctl("put k299 new", "");
+        // At a later revision, etcd stands for another one with the same keys and other values.
+        String checkpoint = Files.readString(file);
+        Matcher revision = Pattern.compile("\"revision\":(\\d+)").matcher(checkpoint);
+        Files.writeString(
+                file,
+                revision.replaceFirst(its -> "\"revision\":" + (Long.parseLong(its.group(1)) + 1)));
+        assertHas("another etcd", kvctl(4, command, "").err());
+        Files.writeString(file, checkpoint);
         // This etcd never had the key "k0", like another one with the same cluster id.
         String saved = Files.readString(file);
         Files.writeString(file, saved.replaceFirst("(\"last_key\":\")[^\"]*", "$1azA="));
