@@ -284,7 +284,7 @@ public final class TxnDriver {
         boolean isOverdue = leads && age(nowNanos, txn.id()) >= VOTE_NANOS_MAX;
         for (TxnPlanner.Step step : planner.next(txn, isOverdue)) {
             propose(step);
-            if (leads) exchange.request(txn.id().coordinator(), step);
+            if (leads) exchange.request(txn, step);
         }
         if (leads) awaitParticipants(txn);
     }

@@ -2,11 +2,14 @@ package io.quorate.replica.txn;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.txn.PartState;
+import io.quorate.core.state.txn.Transaction;
 import io.quorate.core.state.txn.TxnTable;
 
 import java.util.ArrayList;
@@ -23,7 +26,7 @@ import java.util.TreeSet;
 
 /**
  * Gives two-phase commit the state of a group that this node may not hold. It works between two
- * groups of which at least one is placed.
+ * groups of which at least one is placed, and for a vote that follows that of a placed group.
  *
  * <p>A replica that waits for another group sends a request to that group's likeliest leader, at
  * each change and each tick. The request has the sender's own view, and the steps that the other
@@ -148,10 +151,13 @@ final class TxnExchange {
     }
 
     private Optional<Link> awaited(GroupId local, GroupId other) {
-        if (!needsLink(local, other)) return Optional.empty();
+        return needsLink(local, other) ? Optional.of(awaitedLink(local, other)) : Optional.empty();
+    }
+
+    private Link awaitedLink(GroupId local, GroupId other) {
         Link link = links.computeIfAbsent(new Pair(local, other), _ -> new Link());
         link.isAwaited = true;
-        return Optional.of(link);
+        return link;
     }
 
     /** Notes that a local replica waits for another group. The next {@link #flush} asks it. */
@@ -168,6 +174,26 @@ final class TxnExchange {
     /** Like {@link #await}, and asks another group to take a step. */
     void request(GroupId local, TxnPlanner.Step step) {
         awaited(local, step.group()).ifPresent(link -> link.steps.add(step));
+    }
+
+    /**
+     * Like {@link #request}, for a step of a transaction that a local replica coordinates. A group
+     * votes after those before it, and its leader may have no replica of a placed one. So it must
+     * be asked even if both it and the coordinator are on all members.
+     */
+    void request(Transaction txn, TxnPlanner.Step step) {
+        GroupId local = txn.id().coordinator();
+        boolean followsPlacedVote =
+                step.command() instanceof Command.Prepare
+                        && !replicas.leads(step.group())
+                        && txn.participants().stream()
+                                .map(TxnPart::group)
+                                .anyMatch(
+                                        its ->
+                                                its.compareTo(step.group()) < 0
+                                                        && peers.isPlaced(its));
+        if (followsPlacedVote) awaitedLink(local, step.group()).steps.add(step);
+        else request(local, step);
     }
 
     /** Takes an update for a replica on this node. */

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
@@ -367,6 +368,47 @@ final class TxnDriverTest {
             run(1);
         }
         assertTrue(asked.contains(other));
+    }
+
+    @Test
+    void aGroupOnAllMembersIsAskedToVoteAfterAPlacedOneThatItsLeaderMayNotSee() {
+        List<Command> asked = new ArrayList<>();
+        driver =
+                driverLeading(
+                        List.of(a, b),
+                        new TxnPeers() {
+                            @Override
+                            public Directory directory() {
+                                return directory;
+                            }
+
+                            @Override
+                            public boolean isPlaced(GroupId group) {
+                                return group.equals(b.id);
+                            }
+
+                            @Override
+                            public List<NodeId> nodes(GroupId group) {
+                                return List.of(new NodeId("n2"));
+                            }
+
+                            @Override
+                            public void send(GroupId group, NodeId to, TxnUpdate update) {
+                                if (!group.equals(c.id)) return;
+                                for (Bytes step : update.request().orElseThrow().steps())
+                                    asked.add(CommandCodec.decode(step));
+                            }
+                        });
+
+        Response response = begin(inAll("1"));
+        run(10);
+        assertEquals(1, asked.size());
+        c.apply(assertInstanceOf(Command.Prepare.class, asked.getFirst()));
+        run(100);
+        c.apply(new Command.Finish(c.state.txns().parts().keySet().iterator().next()));
+        run(100);
+
+        assertInstanceOf(Outcome.Committed.class, response.result.orElseThrow());
     }
 
     @Test
