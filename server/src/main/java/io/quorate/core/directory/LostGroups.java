@@ -43,17 +43,23 @@ public final class LostGroups {
     }
 
     /**
-     * Whether a promotion has left a placed group with replicas that are empty and can never lead.
+     * Whether a promotion has left a placed group without replicas, or with replicas that are empty
+     * and can never lead.
      *
      * @param kept the groups for which the promotion has found data
-     * @param epoch the epoch that the promotion has begun
+     * @param members the membership with which the promotion has begun its epoch
      */
-    public static boolean isLeftEmpty(KeyspaceLocation location, Set<GroupId> kept, long epoch) {
+    public static boolean isLeftEmpty(
+            KeyspaceLocation location, Set<GroupId> kept, Members members) {
         return location.route() instanceof Route.InGroup route
                 && route.placed().isPresent()
-                && route.founders().epoch() < epoch
+                && route.founders().epoch() < members.epoch()
                 && !kept.contains(location.group())
-                && !areMostFounders(location, route.placed().get().holders());
+                && !areMostFounders(
+                        location,
+                        route.placed().get().holders().stream()
+                                .filter(replica -> members.find(replica.node()).isPresent())
+                                .toList());
     }
 
     /**

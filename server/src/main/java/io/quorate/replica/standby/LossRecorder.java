@@ -62,7 +62,7 @@ final class LossRecorder {
     private boolean isLostIn(PromotionPlan plan, KeyspaceLocation location) {
         return plan.epoch() == context.first().state().epoch()
                 && !plan.sources().isEmpty()
-                && LostGroups.isLeftEmpty(location, plan.sources().keySet(), plan.epoch());
+                && LostGroups.isLeftEmpty(location, plan.sources().keySet(), plan.members());
     }
 
     private void propose(PlacementChange change) {

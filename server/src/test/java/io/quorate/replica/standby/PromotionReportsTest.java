@@ -169,6 +169,7 @@ final class PromotionReportsTest {
     void anEmptyPlacedGroupEitherGoesOnOrIsRecordedAsLost() {
         assertGoesOn(true, W1.replica(7), W2.replica(8), W3.replica(9));
         assertGoesOn(true, W1);
+        assertGoesOn(false, W3, E1);
         assertGoesOn(false, W1.replica(7), W3.replica(8), E1.replica(9));
     }
 
@@ -182,7 +183,9 @@ final class PromotionReportsTest {
         assertEquals(
                 !expected,
                 LostGroups.isLeftEmpty(
-                        promoted.find(GROUP).orElseThrow(), plan.sources().keySet(), 1));
+                        promoted.find(GROUP).orElseThrow(),
+                        plan.sources().keySet(),
+                        plan.members()));
     }
 
     /** Reports of cluster version 10, in which a group with this route ends at this index. */
