@@ -42,6 +42,16 @@ public final class LostGroups {
         return 2 * founders.stream().filter(replicas::contains).count() > founders.size();
     }
 
+    /** Whether most of a group's founders were on these nodes. */
+    public static boolean hasMostFoundersOn(KeyspaceLocation location, Set<NodeId> nodes) {
+        return location.route() instanceof Route.InGroup route
+                && areMostFounders(
+                        location,
+                        route.founders().voters().stream()
+                                .filter(founder -> nodes.contains(founder.node()))
+                                .toList());
+    }
+
     /**
      * Whether a promotion has left a placed group without replicas, or with replicas that are empty
      * and can never lead.

@@ -93,7 +93,8 @@ final class LossEstimate {
     }
 
     private Extent extent(GroupId group) {
-        if (!plan.sources().containsKey(group)) return Extent.LOST;
+        if (!plan.sources().containsKey(group))
+            return reports.goesOnFromFounders(plan, group) ? Extent.NONE : Extent.LOST;
         if (withoutMajority.contains(group))
             return plan.hasDataOf(group) ? Extent.MINORITY : Extent.LOST;
         Extent extent = extentOfLog(group);

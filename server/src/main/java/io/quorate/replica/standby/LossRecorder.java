@@ -41,7 +41,9 @@ final class LossRecorder {
             if (location.placed().isEmpty() || location.isLost()) continue;
             ReplicaSet set = location.placed().get();
             if (hasLostItsMembers(location, set)
-                    || plan.filter(its -> isLostIn(its, location)).isPresent())
+                    || plan.filter(its -> isLostIn(its, location))
+                            .filter(its -> its.rulesOutFounders(state.directory(), location))
+                            .isPresent())
                 propose(new PlacementChange.MarkLost(location.group(), set.moves()));
         }
     }

@@ -5,6 +5,10 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.KeyspaceLoss;
+import io.quorate.core.command.KeyspaceLoss.Extent;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.LostGroups;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.ForcedMembership;
@@ -53,6 +57,17 @@ public record PromotionPlan(
     /** Whether any entry of a group survives. The only replica that is left may still be empty. */
     public boolean hasDataOf(GroupId group) {
         return sources.containsKey(group) && sources.get(group).index > 0;
+    }
+
+    /**
+     * Whether a group without a source cannot have gone on from its founders. The group's replicas
+     * do not show that, because they may have moved since the promotion.
+     */
+    boolean rulesOutFounders(Directory directory, KeyspaceLocation location) {
+        String name = StandbyStatus.keyspaceOf(directory, location.group());
+        return losses.stream()
+                        .anyMatch(its -> its.keyspace().equals(name) && its.extent() == Extent.LOST)
+                || !LostGroups.hasMostFoundersOn(location, members.ids());
     }
 
     /** A group's new membership. */

@@ -162,6 +162,17 @@ record Reports(
                         .orElseGet(() -> seemMostFounders(before, open));
     }
 
+    /**
+     * Whether a placed group without a source keeps most of its founders. They have not all opened
+     * the group yet, so it has committed nothing.
+     */
+    boolean goesOnFromFounders(PromotionPlan plan, GroupId group) {
+        return location(group)
+                .filter(its -> its.placed().isPresent())
+                .filter(its -> !LostGroups.isLeftEmpty(its, Set.of(), plan.members()))
+                .isPresent();
+    }
+
     /** Reports below cluster version 10 do not name the founders. */
     private static boolean seemMostFounders(ReplicaSet before, List<NodeId> open) {
         // A switchover gives the votes to replicas that began as learners.

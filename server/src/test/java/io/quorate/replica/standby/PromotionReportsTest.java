@@ -11,6 +11,7 @@ import io.quorate.core.command.KeyspaceLoss;
 import io.quorate.core.command.Route;
 import io.quorate.core.command.Usage;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.LostGroups;
 import io.quorate.core.directory.PlacementRules;
 import io.quorate.core.engine.EngineKind;
@@ -171,6 +172,38 @@ final class PromotionReportsTest {
         assertGoesOn(true, W1);
         assertGoesOn(false, W3, E1);
         assertGoesOn(false, W1.replica(7), W3.replica(8), E1.replica(9));
+    }
+
+    @Test
+    void aGroupThatGoesOnFromItsFoundersIsNeverRecordedAsLost() {
+        var route = Route.InGroup.placedOn(EngineKind.RAFT, 3, List.of(W1, W2, E1), List.of());
+        Directory directory = directoryWith(route);
+        reportWithDirectory(route, 0, W1, W2);
+        // The founders have not opened the group.
+        byNode.replaceAll(
+                (_, its) ->
+                        new NodeReport(
+                                SITES,
+                                MEMBERS,
+                                new TreeMap<>(Map.of(GroupId.FIRST, cut(9))),
+                                new TreeMap<>(),
+                                its.placed(),
+                                new TreeMap<>(),
+                                new TreeMap<>(),
+                                its.directory()));
+        PromotionPlan plan = promotion().plan(1);
+        List<KeyspaceLoss> losses =
+                new LossEstimate(promotion(), plan, directory, new TreeMap<>()).losses();
+        KeyspaceLocation location = directory.find(GROUP).orElseThrow();
+
+        assertFalse(plan.sources().containsKey(GROUP));
+        assertFalse(withLosses(plan, losses).rulesOutFounders(directory, location));
+        var lost = List.of(KeyspaceLoss.of("orders", KeyspaceLoss.Extent.LOST));
+        assertTrue(withLosses(plan, lost).rulesOutFounders(directory, location));
+    }
+
+    private static PromotionPlan withLosses(PromotionPlan plan, List<KeyspaceLoss> losses) {
+        return new PromotionPlan(plan.site(), plan.members(), plan.sources(), losses);
     }
 
     private void assertGoesOn(boolean expected, NodeId... founders) {
