@@ -172,7 +172,7 @@ class LateWritesTest extends RingFixture {
                         first.ring(),
                         first.dataState(),
                         clock,
-                        new RowTotals(1, 0, 7, 1, 0),
+                        RowTotals.of(CART, row),
                         first.backlog());
         var store = new MemoryStore();
         StoreBatch batch = store.batch();
