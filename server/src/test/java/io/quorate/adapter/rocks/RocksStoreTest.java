@@ -96,7 +96,8 @@ class RocksStoreTest extends StoreContract {
         assertRefused(".sst");
     }
 
-    private static List<ILoggingEvent> loggedDuring(Executable action) {
+    /** The lines of this test's store. Other tests run at the same time, and share the logger. */
+    private List<ILoggingEvent> loggedDuring(Executable action) {
         var logger = (Logger) LoggerFactory.getLogger(RocksLogger.class);
         var lines = new ConcurrentLinkedQueue<ILoggingEvent>();
         var appender =
@@ -113,7 +114,9 @@ class RocksStoreTest extends StoreContract {
         } finally {
             logger.detachAppender(appender);
         }
-        return List.copyOf(lines);
+        return lines.stream()
+                .filter(line -> line.getFormattedMessage().contains(directory.toString()))
+                .toList();
     }
 
     @Test

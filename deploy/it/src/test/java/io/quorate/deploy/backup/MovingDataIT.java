@@ -66,7 +66,7 @@ class MovingDataIT {
     static void start() throws IOException {
         etcd = new EtcdProcess(FILES);
         cluster = LocalCluster.started("moving-data", 1);
-        cluster.awaitLeader();
+        cluster.awaitNewestVersion();
         client = LongTimeoutClient.of(cluster.endpoints());
     }
 
