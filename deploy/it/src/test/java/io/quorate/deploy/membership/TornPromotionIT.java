@@ -1,9 +1,11 @@
 package io.quorate.deploy.membership;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KvClient;
 import io.quorate.client.MultiTxn;
@@ -59,6 +61,7 @@ class TornPromotionIT {
                 cluster.changeMembers("member", "add", "--learner", "w1=" + link.address());
                 if (site.equals("west")) TwoSites.awaitLag(standby, site, 1);
                 else usePlacement(cluster);
+                awaitCopyOfOrders(client, standby);
                 standby.await(
                         DEADLINE,
                         "sees two leaders",
@@ -84,6 +87,20 @@ class TornPromotionIT {
     private static void usePlacement(LocalCluster cluster) {
         Eventually.holds(() -> cluster.kvctl(0, "placement", "voters", "3"));
         Eventually.holds(() -> cluster.kvctl(0, "digest"));
+    }
+
+    /** A group of which the learner has received nothing would be lost, and not torn. */
+    private static void awaitCopyOfOrders(KvClient client, KvdNode learner) {
+        Bytes earlier = Bytes.utf8("earlier");
+        client.exactlyOnce().keyspace("orders").put(earlier, earlier);
+        try (var local = LongTimeoutClient.of(learner.clientAddress(), Consistency.EVENTUAL)) {
+            Eventually.holds(
+                    () -> {
+                        var read = assertDoesNotThrow(() -> local.keyspace("orders").get(earlier));
+                        assertEquals(learner.id(), read.header().node());
+                        assertTrue(read.kv().isPresent());
+                    });
+        }
     }
 
     private static List<String> leaders(KvClient client) {
