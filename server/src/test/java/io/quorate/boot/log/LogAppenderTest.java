@@ -108,6 +108,8 @@ class LogAppenderTest {
     @Test
     void grpcLinesFromJdkLoggingUseTheSameAppender() {
         var _ = LoggerFactory.getILoggerFactory();
+        // A test that ran kvctl in this process has turned gRPC's logs off.
+        java.util.logging.Logger.getLogger("io.grpc").setLevel(null);
         var jdk = java.util.logging.Logger.getLogger("io.grpc.LogAppenderTest");
         assertFalse(jdk.isLoggable(java.util.logging.Level.INFO));
         long before = Logging.linesSuppressed();
