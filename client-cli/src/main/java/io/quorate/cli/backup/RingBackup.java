@@ -57,7 +57,8 @@ final class RingBackup {
 
     /** Takes the snapshot. Throws an {@link IOException} if no replica of the keyspace answers. */
     HeldSnapshot take(List<Row> members) throws IOException {
-        Ring ring = group.keyspaces().describe(keyspace).keyspace().ring().orElseThrow();
+        Optional<Token> acknowledged = acknowledged(members);
+        Ring ring = describe();
         Comparator<Row> bestFirst =
                 Comparator.comparing((Row one) -> one.status().isEmpty())
                         .thenComparing(one -> !ring.replicas().contains(one.id()));
@@ -65,7 +66,6 @@ final class RingBackup {
         members.stream()
                 .sorted(bestFirst)
                 .forEach(one -> candidates.add(one.through(group).snapshotsOf(one.address())));
-        Optional<Token> acknowledged = acknowledged(ring, members);
         Optional<KvException> firstFailure = Optional.empty();
         while (true) {
             Optional<MemberSnapshots> complete =
@@ -96,6 +96,28 @@ final class RingBackup {
                         : "no single replica of the keyspace '%s' has all its writes";
         return cause.formatted(keyspace)
                 + failures.stream().map(why -> "; " + why).collect(Collectors.joining());
+    }
+
+    private Ring describe() {
+        return group.keyspaces().describe(keyspace).keyspace().ring().orElseThrow();
+    }
+
+    /**
+     * The token of all acknowledged writes. While replicas move, the number of those that serve
+     * reads changes, so a failed read is repeated until the move ends or the timeout does.
+     */
+    private Optional<Token> acknowledged(List<Row> members) {
+        long end = System.nanoTime() + group.options().timeoutNanos();
+        Ring ring = describe();
+        while (true) {
+            Optional<Token> token = acknowledged(ring, members);
+            if (token.isPresent() || System.nanoTime() - end > 0) return token;
+            Ring later = describe();
+            boolean isMoving = later.target().isPresent() && later.awaited().isEmpty();
+            if (later.version() == ring.version() && !isMoving) return token;
+            ring = later;
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
     }
 
     /**
