@@ -167,9 +167,10 @@ record Reports(
      * the group yet, so it has committed nothing.
      */
     boolean goesOnFromFounders(PromotionPlan plan, GroupId group) {
+        Set<GroupId> kept = plan.sources().keySet();
         return location(group)
                 .filter(its -> its.placed().isPresent())
-                .filter(its -> !LostGroups.isLeftEmpty(its, Set.of(), plan.members()))
+                .filter(its -> !LostGroups.isLeftEmpty(its, kept, plan.members()))
                 .isPresent();
     }
 
