@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.Status;
 import io.grpc.StatusException;
 import io.quorate.adapter.tls.Await;
 import io.quorate.client.Batching;
@@ -227,19 +228,30 @@ final class PartitionCallsTest {
     }
 
     @Test
-    void anOldClientsGetGivesItsPartitionOneRevision() throws StatusException {
+    void anOldClientsGetGivesItsPartitionOneRevision() throws Exception {
         KvClient fresh = create("fresh", 2, 0);
         assertEquals(0, fresh.get(utf8("key")).header().revision());
         var kv = KvGrpc.newBlockingV2Stub(nodes.plain(nodes.clientPort(1)));
         var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("key"));
         get.getContextBuilder().setKeyspace("fresh");
-        assertEquals(1, kv.get(get.build()).getHeader().getRevision());
+        // A new group can skip revisions only once it has the cluster's version.
+        Await.until("the partition is available", () -> getsRevisionOne(kv, get.build()));
         assertEquals(1, kv.get(get.build()).getHeader().getRevision());
         assertEquals(2, fresh.put(utf8("key"), utf8("value")).header().revision());
         for (long from : List.of(1L, 2L)) {
             try (Watch watch = fresh.watch(WatchQuery.key(utf8("key")).from(from))) {
                 assertEquals(List.of(utf8("key")), nextKeys(watch, 1));
             }
+        }
+    }
+
+    private static boolean getsRevisionOne(KvGrpc.KvBlockingV2Stub kv, GetRequest get) {
+        try {
+            assertEquals(1, kv.get(get).getHeader().getRevision());
+            return true;
+        } catch (StatusException refused) {
+            assertEquals(Status.Code.UNAVAILABLE, refused.getStatus().getCode());
+            return false;
         }
     }
 
