@@ -161,6 +161,9 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .filter(node -> node.isUp() && !group.holders().contains(node.id()))
                         .findFirst();
         if (free.isEmpty()) return commands.addMembers(site, 1, "--learner");
+        if (Repairs.leaderRefusesAsTarget(cluster, free.get()))
+            return Step.waiting(
+                    "Wait until the leader knows that " + free.get().id() + " can take a replica.");
         return Step.of(
                 Step.Kind.MOVE_REPLICA,
                 "Replace the replica on " + old.id() + " by a copy of the state of " + chosen + ".",

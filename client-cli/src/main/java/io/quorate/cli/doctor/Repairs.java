@@ -4,6 +4,7 @@ import io.quorate.v1.GroupReplicaFacts;
 import io.quorate.v1.LocationFacts;
 import io.quorate.v1.OpenTransaction;
 import io.quorate.v1.PlacedGroup;
+import io.quorate.v1.PlacementStatusResponse;
 import io.quorate.v1.Role;
 
 import java.time.Duration;
@@ -47,13 +48,23 @@ final class Repairs {
         return allPlaced(cluster).filter(its -> its.getNumber() == group).findAny();
     }
 
-    private static Stream<PlacedGroup> allPlaced(ClusterView cluster) {
-        return cluster
-                .first()
+    /** Whether the leader of group 1 has yet to hear that a member is up and has disk space. */
+    static boolean leaderRefusesAsTarget(ClusterView cluster, Node node) {
+        return placementAtLeader(cluster).stream()
+                .flatMap(placement -> placement.getMembersList().stream())
+                .filter(member -> member.getId().equals(node.id()))
+                .anyMatch(member -> !member.getUp() || member.getDiskPercent() == 100);
+    }
+
+    private static Optional<PlacementStatusResponse> placementAtLeader(ClusterView cluster) {
+        return cluster.first()
                 .leader()
                 .flatMap(cluster::node)
-                .map(node -> node.facts().getPlacement())
-                .stream()
+                .map(node -> node.facts().getPlacement());
+    }
+
+    private static Stream<PlacedGroup> allPlaced(ClusterView cluster) {
+        return placementAtLeader(cluster).stream()
                 .flatMap(
                         its ->
                                 Stream.concat(

@@ -370,6 +370,21 @@ class DiagnosisTest {
     }
 
     @Test
+    void aMoveOutOfADivisionWaitsUntilTheLeaderKnowsThatItsTargetHasSpace() {
+        three.placed("orders", "n1", "n2");
+        for (String id : List.of("n1", "n2"))
+            three.replica(id, 2)
+                    .setDivided(true)
+                    .setDigest(ByteString.copyFromUtf8(id))
+                    .setChosenMember("n1");
+        var target = three.of("n1").getPlacementBuilder().addMembersBuilder().setId("n3");
+        target.setUp(true).setDiskPercent(100);
+        assertEquals("wait", three.firstStep());
+        target.setDiskPercent(60);
+        assertEquals("group move 2 n2 n3", three.firstStep());
+    }
+
+    @Test
     void aLostGroupWaitsUntilTheDivisionOfGroupOneHasEnded() {
         three.group("orders").ahead("n1", 1, 1);
         for (String id : List.of("n1", "n2", "n3"))
