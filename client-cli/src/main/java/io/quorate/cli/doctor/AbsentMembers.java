@@ -144,7 +144,7 @@ final class AbsentMembers {
         for (String id : ids) {
             Optional<String> obstacle = obstacle(cluster, id);
             obstacle.ifPresent(sentences::add);
-            if (obstacle.isPresent()) actions.add(new Action.Manual(List.of(id)));
+            if (obstacle.isPresent()) actions.add(new Action.Manual(toCheck(cluster, id)));
             Optional<Node> added =
                     cluster.node(id).filter(node -> !node.isVoter() && isUnmet(cluster, node));
             actions.add(
@@ -153,6 +153,16 @@ final class AbsentMembers {
                             : new Action.Start(id, List.of()));
         }
         return Step.of(Step.Kind.START_MEMBERS, String.join(" ", sentences) + IF_NO_START, actions);
+    }
+
+    /** The machines on which to look for what keeps a member from answering. */
+    private static List<String> toCheck(ClusterView cluster, String id) {
+        boolean waitsForRepair =
+                cluster.facts.inspected().stream()
+                        .filter(report -> PartialFacts.idOf(report).equals(id))
+                        .anyMatch(Census::hasDamagedFirstStore);
+        List<String> others = waitsForRepair ? Node.ids(cluster.where(Node::isUp)) : List.of();
+        return Stream.concat(Stream.of(id), others.stream()).toList();
     }
 
     private static Action join(ClusterView cluster, Node node) {
@@ -171,7 +181,7 @@ final class AbsentMembers {
                 return Optional.of(
                         id
                                 + " answers no client until the others have repaired its store,"
-                                + " so first check its network.");
+                                + " so first check the network between them.");
         }
         return Optional.empty();
     }

@@ -262,7 +262,7 @@ class DiagnosisTest {
     void aMemberWhoseFirstStoreDoesNotOpenNeedsItsNetwork() {
         DirectoryReport.Builder report = three.stop("n3").report("n3");
         report.getGroupsBuilder(0).setStoreDamage("bad checksum");
-        assertEquals("manual [n3]; start n3", three.inspected(report).firstStep());
+        assertEquals("manual [n3, n1, n2]; start n3", three.inspected(report).firstStep());
     }
 
     @Test
