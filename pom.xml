@@ -25,7 +25,10 @@
     <module>client-cli/testkit</module>
     <module>client-cli/checkers</module>
     <module>client-cli</module>
+    <module>server/core</module>
+    <module>server/replica</module>
     <module>server</module>
+    <module>server/simulator</module>
     <module>server/embedded</module>
     <module>client-cli/spring-boot-starter</module>
     <module>deploy</module>
@@ -88,6 +91,9 @@
     <process.tags>smoke</process.tags>
     <unit.threads>3</unit.threads>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- A test that is named is in one module, and the others have nothing to run. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
     <!-- 'check' fails the build on a file that is not formatted; -Dformat=write formats it. -->
     <format>check</format>
@@ -98,6 +104,10 @@
     <jit.options></jit.options>
     <!-- The server's slow tests do gain from it, so the profiles that run them set 4. -->
     <server.jit.level>1</server.jit.level>
+    <!-- With its usual inlining, the optimising compiler spends more than a minute on the simulator. -->
+    <jit.inlining>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.inlining>
+    <!-- With the whole heap from the start, the server's tests collect garbage less often. -->
+    <server.jit.options>${jit.inlining} -Xms2g</server.jit.options>
     <!-- The JDK's tools start with a heap of 8 MiB, and would collect garbage until it has grown. -->
     <javac.heap>1g</javac.heap>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
@@ -179,6 +189,34 @@
         <groupId>io.quorate</groupId>
         <artifactId>quorate-server</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-replica</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-replica</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
@@ -465,6 +503,7 @@
         <unit.tags>any() | none()</unit.tags>
         <process.tags>any() | none()</process.tags>
         <maven.javadoc.skip>false</maven.javadoc.skip>
+        <server.jit.level>4</server.jit.level>
         <!-- Tests count up from the seed. Those of two nights are a million apart. -->
         <maven.build.timestamp.format>yyDDDHHmmss</maven.build.timestamp.format>
         <quorate.seed>${maven.build.timestamp}</quorate.seed>
@@ -506,7 +545,21 @@
         </plugins>
       </build>
     </profile>
-    <!-- A test that is named runs whatever its tier. -->
+    <!-- The simulations alone. Their many threads would leave the compiler too little of a core, and
+         run slow code for minutes. They have no deadlines, so with -Xbatch they wait for it. -->
+    <profile>
+      <id>simulations</id>
+      <activation>
+        <property>
+          <name>unit.tags</name>
+          <value>simulation</value>
+        </property>
+      </activation>
+      <properties>
+        <server.jit.options>${jit.inlining} -Xbatch -Xmn600m -XX:+UseCompactObjectHeaders</server.jit.options>
+      </properties>
+    </profile>
+    <!-- -Dtest=NAME runs that unit test or process test alone, whatever its tier. -->
     <profile>
       <id>named-test</id>
       <activation>
@@ -518,17 +571,7 @@
         <unit.tags>any() | none()</unit.tags>
         <process.tags>any() | none()</process.tags>
         <server.jit.level>4</server.jit.level>
-      </properties>
-    </profile>
-    <profile>
-      <id>named-process-test</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <properties>
-        <process.tags>any() | none()</process.tags>
+        <it.test>${test}</it.test>
       </properties>
     </profile>
     <profile>
@@ -548,7 +591,6 @@
       <properties>
         <test>SimulationCampaign</test>
         <server.jit.level>4</server.jit.level>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
   </profiles>

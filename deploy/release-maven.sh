@@ -49,7 +49,7 @@ sign() {
 # make_repository DIRECTORY VERSION ELEMENTS KEY: the last two may be empty.
 make_repository() {
     local repository=$1 version=$2 elements=$3 key=$4 module artifact folder file
-    for module in . proto proto/etcd server server/embedded client-cli \
+    for module in . proto proto/etcd server server/{core,replica,embedded} client-cli \
         client-cli/{client,testkit,checkers,spring-boot-starter}; do
         # The parent's and the dependencies' ids are indented further.
         artifact=$(sed -n 's|^  <artifactId>\(.*\)</artifactId>$|\1|p' "$module/pom.xml")

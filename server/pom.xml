@@ -15,13 +15,14 @@
 
   <properties>
     <jit.level>${server.jit.level}</jit.level>
-    <!-- With its usual inlining, the optimising compiler spends more than a minute on the simulator. -->
-    <jit.inlining>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.inlining>
-    <!-- With the whole heap from the start, these tests collect garbage less often. -->
-    <jit.options>${jit.inlining} -Xms2g</jit.options>
+    <jit.options>${server.jit.options}</jit.options>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-replica</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-proto</artifactId>
@@ -97,7 +98,19 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- The simulator's clients keep the rules of the real one. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-replica</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- Tests call real nodes with the client, and check the commands of the manual. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client-cli</artifactId>
@@ -117,12 +130,6 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Planted bugs are looked for in processes of their own. -->
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -148,8 +155,8 @@
           </archive>
         </configuration>
         <executions>
-          <!-- The operations campaign uses the same identity provider, and the disaster campaign
-               the planted bugs. -->
+          <!-- The operations campaign uses the same identity provider, and the simulator the
+               same way into restores and recoveries. -->
           <execution>
             <id>test-provider</id>
             <goals>
@@ -161,7 +168,8 @@
               <archive combine.self="override"/>
               <includes>
                 <include>io/quorate/boot/TestProvider*</include>
-                <include>io/quorate/mutants/*</include>
+                <include>io/quorate/boot/recovery/BackupFiles*</include>
+                <include>io/quorate/boot/recovery/SoleSurvivorRecords*</include>
               </includes>
             </configuration>
           </execution>
@@ -169,47 +177,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The simulations alone. Their many threads would leave the compiler too little of a core, and
-         run slow code for minutes. They have no deadlines, so with -Xbatch they wait for it. -->
-    <profile>
-      <id>simulations</id>
-      <activation>
-        <property>
-          <name>unit.tags</name>
-          <value>simulation</value>
-        </property>
-      </activation>
-      <properties>
-        <jit.options>${jit.inlining} -Xbatch -Xmn600m -XX:+UseCompactObjectHeaders</jit.options>
-      </properties>
-    </profile>
-    <!-- One class at a time: the unit tests, both simulators, and all planted bugs. -->
-    <profile>
-      <id>nightly</id>
-      <properties>
-        <unit.threads>1</unit.threads>
-        <jit.level>4</jit.level>
-        <!-- From about 500 seeds on, the usual inlining wins back its time. -->
-        <jit.options></jit.options>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/*Test.java</include>
-                <include>**/NightlyCampaign.java</include>
-                <include>**/RingCampaign.java</include>
-                <include>**/MutantCampaign.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -52,10 +52,17 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- For its identity provider and its planted bugs. -->
+    <!-- For its identity provider. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-server</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- For its planted bugs. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-simulator</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

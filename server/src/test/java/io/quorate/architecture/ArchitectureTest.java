@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 
 import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.core.NodeId;
+import io.quorate.replica.Replica;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,13 @@ import java.util.stream.Stream;
  */
 class ArchitectureTest {
 
-    private static final Path MAIN = compiled(KvdCommandLine.class);
+    /** The classes of the three layers, each as a folder or a jar. */
+    private static final List<Path> MAIN =
+            List.of(
+                    compiled(NodeId.class),
+                    compiled(Replica.class),
+                    compiled(KvdCommandLine.class));
+
     private static final Path TEST = compiled(ArchitectureTest.class);
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPaths(MAIN);
 
@@ -54,6 +61,7 @@ class ArchitectureTest {
     void productionCodeIsImported() {
         assertTrue(PRODUCTION.contain(KvdCommandLine.class));
         assertTrue(PRODUCTION.contain(NodeId.class));
+        assertTrue(PRODUCTION.contain(Replica.class));
         assertTrue(PRODUCTION.stream().noneMatch(type -> type.getName().contains("offender")));
     }
 
@@ -84,7 +92,7 @@ class ArchitectureTest {
     }
 
     private static JavaClasses withOffenders() {
-        List<Path> paths = new ArrayList<>(List.of(MAIN));
+        List<Path> paths = new ArrayList<>(MAIN);
         rules().flatMap(rule -> rule.offenders().stream())
                 .map(who -> TEST.resolve(who.getName().replace('.', '/') + ".class"))
                 .forEach(paths::add);

@@ -66,7 +66,7 @@ class SourceStyleTest {
 
     private static final String EVERYWHERE = "\\.java$";
     private static final String MAIN = "/src/main/";
-    private static final String SERVER = "^server/src/main/";
+    private static final String SERVER = "^server/((core|replica)/)?src/main/";
     private static final String TESTS = "/src/test/";
 
     /** Where a thread ends, and so where the last failure is written down. */
@@ -176,7 +176,7 @@ class SourceStyleTest {
     @Test
     void theSourcesAreFound() throws IOException {
         var names = sources().stream().map(SourceStyleTest::name).toList();
-        assertTrue(names.contains("server/src/main/java/io/quorate/core/NodeId.java"));
+        assertTrue(names.contains("server/core/src/main/java/io/quorate/core/NodeId.java"));
         assertTrue(names.stream().anyMatch(name -> name.contains(TESTS)));
     }
 
@@ -192,7 +192,10 @@ class SourceStyleTest {
                         "client-cli/testkit",
                         "client-cli/spring-boot-starter",
                         "client-cli",
+                        "server/core",
+                        "server/replica",
                         "server",
+                        "server/simulator",
                         "server/embedded",
                         "client-cli/checkers",
                         "deploy/it",

@@ -127,7 +127,10 @@ class ManualTest {
                         "client-cli/testkit",
                         "client-cli/spring-boot-starter",
                         "client-cli",
+                        "server/core",
+                        "server/replica",
                         "server",
+                        "server/simulator",
                         "server/embedded",
                         "client-cli/checkers",
                         "deploy/it")) {

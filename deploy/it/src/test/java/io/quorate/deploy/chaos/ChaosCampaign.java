@@ -63,8 +63,7 @@ final class ChaosCampaign {
     private void run(long seed) {
         String replay =
                 String.format(
-                        "mvn verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false"
-                                + " -Dit.test=%s -Dchaos.seed=%d -Dchaos.rounds=1"
+                        "mvn verify -Dtest=%s -Dchaos.seed=%d -Dchaos.rounds=1"
                                 + " -Dchaos.members=%d -Dchaos.kills=%d",
                         test, seed, MEMBERS, FaultSchedule.KILLS_OF_LEADERS);
         System.out.println(test + ", round of seed " + seed + ": " + replay);

@@ -30,9 +30,7 @@ final class DisasterCampaign {
 
     private static final String HOME = "quorate.home";
 
-    private static final String REPEAT =
-            "mvn verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=DisasterIT"
-                    + " -Ddisaster.list=";
+    private static final String REPEAT = "mvn verify -Dtest=DisasterIT" + " -Ddisaster.list=";
 
     /** The failed seeds, by the rule that they broke. */
     private final SortedMap<String, List<Long>> failures = new TreeMap<>();

@@ -15,17 +15,19 @@ public final class OutsideProject {
 
     /** The artifacts that a release publishes, by their modules. */
     public static final Map<String, String> ARTIFACTS =
-            Map.of(
-                    ".", "quorate",
-                    "proto", "quorate-proto",
-                    "proto/etcd", "quorate-etcd-proto",
-                    "client-cli", "quorate-client-cli",
-                    "client-cli/client", "quorate-client",
-                    "client-cli/checkers", "quorate-checkers",
-                    "client-cli/testkit", "quorate-testkit",
-                    "client-cli/spring-boot-starter", "quorate-spring-boot-starter",
-                    "server", "quorate-server",
-                    "server/embedded", "quorate-embedded");
+            Map.ofEntries(
+                    Map.entry(".", "quorate"),
+                    Map.entry("proto", "quorate-proto"),
+                    Map.entry("proto/etcd", "quorate-etcd-proto"),
+                    Map.entry("client-cli", "quorate-client-cli"),
+                    Map.entry("client-cli/client", "quorate-client"),
+                    Map.entry("client-cli/checkers", "quorate-checkers"),
+                    Map.entry("client-cli/testkit", "quorate-testkit"),
+                    Map.entry("client-cli/spring-boot-starter", "quorate-spring-boot-starter"),
+                    Map.entry("server/core", "quorate-core"),
+                    Map.entry("server/replica", "quorate-replica"),
+                    Map.entry("server", "quorate-server"),
+                    Map.entry("server/embedded", "quorate-embedded"));
 
     private static final String VERSION = KvdVersion.current();
 
