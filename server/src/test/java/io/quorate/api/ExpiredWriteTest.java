@@ -55,11 +55,7 @@ final class ExpiredWriteTest {
                 new HeaderChecks(
                         1, Optional::empty, _ -> false, () -> TimeUnit.MINUTES.toNanos(10));
         var dispatcher =
-                TestDispatcher.of(
-                        paused,
-                        access,
-                        List.of(this.new Service().bindService()),
-                        Optional.empty());
+                TestDispatcher.of(paused, access, List.of(this.new Service().bindService()));
         server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -100,10 +100,7 @@ final class LocalCallTest {
                 };
         var dispatcher =
                 TestDispatcher.of(
-                        TestDispatcher.NOT_PAUSED,
-                        access,
-                        List.of(service.bindService()),
-                        Optional.empty());
+                        TestDispatcher.NOT_PAUSED, access, List.of(service.bindService()));
         newCall()
                 .start(
                         dispatcher.handler(Port.CLIENTS, KvGrpc.getPutMethod()),

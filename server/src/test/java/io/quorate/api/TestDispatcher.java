@@ -23,6 +23,7 @@ import io.quorate.call.SilentCallListener;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.peer.TestPeers;
@@ -33,8 +34,11 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/** The real dispatcher of a node n2 in cluster 1, whose only group has the services of a test. */
+/** The real dispatcher of a node n2 in cluster 1, whose groups have the services of a test. */
 public final class TestDispatcher {
 
     /** Checks that let every call pass, unless it names another cluster. */
@@ -48,6 +52,8 @@ public final class TestDispatcher {
                             Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
                     .build();
+
+    private static final NodeId SELF = new NodeId("n2");
 
     private TestDispatcher() {}
 
@@ -64,38 +70,79 @@ public final class TestDispatcher {
                 new SilentCallListener());
     }
 
+    /** The dispatcher of a node that has only group 1, and leads it. */
     public static Dispatcher of(
-            HeaderChecks checks,
-            AccessControl access,
-            List<ServerServiceDefinition> services,
-            Optional<LeaderForwarder> forwarder) {
+            HeaderChecks checks, AccessControl access, List<ServerServiceDefinition> services) {
         EventLoop loop = new EmbeddedChannel().eventLoop();
         var channels =
                 new ForwardingChannels(loop, 1, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
-        var members = new MemberForwarder(channels, new NodeId("n2"), () -> Members.NONE);
+        Dispatcher dispatcher = of(checks, access, loop, channels, Cluster.ALONE);
+        host(dispatcher, channels, GroupId.FIRST, services, Optional::empty, () -> true);
+        return dispatcher;
+    }
+
+    /** What the node knows of the others. It is connected to all members. */
+    public record Cluster(
+            Supplier<Directory> directory,
+            Supplier<Members> members,
+            NodeReports reports,
+            Predicate<NodeId> isInOtherSite) {
+
+        public static final Cluster ALONE =
+                new Cluster(
+                        () -> Directory.EMPTY,
+                        () -> Members.NONE,
+                        new NodeReports(() -> 0, _ -> false, 1),
+                        _ -> false);
+    }
+
+    /** The dispatcher of a node that holds no group yet. */
+    public static Dispatcher of(
+            HeaderChecks checks,
+            AccessControl access,
+            EventLoop loop,
+            ForwardingChannels channels,
+            Cluster cluster) {
+        // WIRING
         var router =
                 new Router(
-                        () -> Directory.EMPTY,
+                        cluster.directory,
                         access.rights(),
                         TestPeers.directory(),
-                        members,
+                        new MemberForwarder(channels, SELF, cluster.members),
                         new ReplicaForwarder(
                                 channels,
-                                new NodeReports(() -> 0, _ -> false, 1),
-                                _ -> Optional.empty(),
-                                _ -> false,
-                                new NodeId("n1"),
+                                cluster.reports,
+                                node -> cluster.members.get().find(node),
+                                cluster.isInOtherSite,
+                                SELF,
                                 () -> Zones.NONE),
                         List.of());
-        router.add(GroupId.FIRST, new GroupCalls(services, forwarder, () -> true, () -> {}));
         var partitions =
                 new PartitionRouter(
-                        () -> Directory.EMPTY,
+                        cluster.directory,
                         new InnerCalls(loop, router),
                         1,
-                        new NodeId("n2"),
+                        SELF,
                         new GrpcErrors(TestPeers.directory()));
         return new Dispatcher(checks, access, router, partitions);
+    }
+
+    public static void host(
+            Dispatcher dispatcher,
+            ForwardingChannels channels,
+            GroupId group,
+            List<ServerServiceDefinition> services,
+            Supplier<Optional<Member>> otherLeader,
+            BooleanSupplier serves) {
+        var forwarder =
+                new LeaderForwarder(
+                        channels, otherLeader, new GrpcErrors(TestPeers.directory(), group));
+        dispatcher
+                .router()
+                .add(
+                        group,
+                        new GroupCalls(services, Optional.of(forwarder), serves, forwarder::stop));
     }
 
     /** Starts a call through a dispatcher, which hands it to this handler if it accepts it. */
@@ -111,8 +158,6 @@ public final class TestDispatcher {
                 ServerServiceDefinition.builder(method.getServiceName())
                         .addMethod(method, handler)
                         .build();
-        return of(checks, access, List.of(service), Optional.empty())
-                .handler(port, method)
-                .startCall(call, headers);
+        return of(checks, access, List.of(service)).handler(port, method).startCall(call, headers);
     }
 }

@@ -120,10 +120,7 @@ final class EtcdCallTest {
         return new EtcdNode(
                 loop.eventLoop(),
                 TestDispatcher.of(
-                        TestDispatcher.NOT_PAUSED,
-                        TestDispatcher.withoutUsers(),
-                        leader(),
-                        Optional.empty()),
+                        TestDispatcher.NOT_PAUSED, TestDispatcher.withoutUsers(), leader()),
                 membership,
                 first,
                 first,

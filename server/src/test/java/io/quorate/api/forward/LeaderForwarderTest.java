@@ -12,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.api.Dispatcher;
 import io.quorate.api.MethodSpecs;
 import io.quorate.api.TestDispatcher;
 import io.quorate.auth.AccessControl;
@@ -20,6 +21,7 @@ import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
 import io.quorate.peer.TestPeers;
 import io.quorate.transport.ConnectionTracker;
@@ -60,7 +62,7 @@ final class LeaderForwarderTest {
     private final AccessControl access = TestDispatcher.withoutUsers();
     private Server leader;
     private ForwardingChannels line;
-    private LeaderForwarder forwarding;
+    private Dispatcher dispatcher;
     private Server follower;
     private ManagedChannel channel;
 
@@ -76,13 +78,16 @@ final class LeaderForwarderTest {
                         Member.Suffrage.VOTER);
         line = new ForwardingChannels(loop.loop, 1, memory.buffers(), PlainPorts.DIALLER);
         var failures = new GrpcErrors(TestPeers.directory());
-        forwarding = new LeaderForwarder(line, () -> Optional.of(member), failures);
-        var dispatcher =
+        dispatcher =
                 TestDispatcher.of(
                         TestDispatcher.NOT_PAUSED,
                         access,
-                        List.of(new KvGrpc.KvImplBase() {}.bindService()),
-                        Optional.of(forwarding));
+                        loop.loop,
+                        line,
+                        TestDispatcher.Cluster.ALONE);
+        var services = List.of(new KvGrpc.KvImplBase() {}.bindService());
+        TestDispatcher.host(
+                dispatcher, line, GroupId.FIRST, services, () -> Optional.of(member), () -> true);
         follower =
                 onLoopback()
                         .bossEventLoopGroup(loop.loop)
@@ -162,7 +167,7 @@ final class LeaderForwarderTest {
         StreamObserver<PipelineRequest> requests = open();
         requests.onNext(put(10));
         assertTrue(forwarded.poll(30, TimeUnit.SECONDS) != null, "nothing handed on within 30 s");
-        loop.run(forwarding::stop);
+        loop.run(dispatcher.router()::stop);
         requests.onNext(put(10));
         assertEquals(1, ((PipelineResponse) next()).getResultsCount());
         assertIsRefused(ErrorReason.SHUTTING_DOWN);
