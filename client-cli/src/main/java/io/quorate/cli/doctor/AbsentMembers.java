@@ -86,6 +86,39 @@ final class AbsentMembers {
                 List.of(start, Restores.ofCluster(cluster).after(ONLY_IF_ALL_ARE_LOST)));
     }
 
+    /**
+     * The step for endpoints that do not answer, if there are more of them than absent nodes are
+     * known. The survivors may have missed the addition of a member, whose disk has later writes.
+     */
+    static Optional<Step> startUnknownNodes(ClusterView cluster) {
+        Facts facts = cluster.facts;
+        List<String> silent =
+                facts.failures().stream()
+                        .filter(failure -> failure.kind() == Facts.Failure.Kind.SILENT)
+                        .map(Facts.Failure::address)
+                        .filter(facts.endpoints()::contains)
+                        .toList();
+        var absent = new TreeSet<>(Node.ids(cluster.nodes()));
+        absent.addAll(facts.gone());
+        absent.addAll(cluster.status.getRemovedIdsList());
+        facts.inspected().forEach(report -> absent.add(PartialFacts.idOf(report)));
+        facts.answers().stream()
+                .filter(answer -> answer.address().isPresent())
+                .map(Facts.Answer::id)
+                .forEach(absent::remove);
+        if (silent.size() <= absent.size()) return Optional.empty();
+        return Optional.of(
+                Step.of(
+                        Step.Kind.START_MEMBERS,
+                        "More endpoints are silent ("
+                                + String.join(", ", silent)
+                                + ") than members are missing. One may be a member that was added"
+                                + " last, with the newest data. Start all nodes that still have"
+                                + " their disks. Leave any other address out of --endpoints."
+                                + IF_NO_START,
+                        List.of(new Action.Start(Action.Start.ALL, List.of()))));
+    }
+
     private static Optional<Finding> silent(
             ClusterView cluster, Function<List<String>, List<Step>> ifGone) {
         List<Node> silent = cluster.in(Node.State.SILENT);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds the groups that can elect no leader, and ranks the ways to go on without their voters. */
 final class LostMajority {
@@ -30,6 +31,7 @@ final class LostMajority {
         if (stopped.isEmpty() && !cluster.first().hasNoCopy() && !hasOnlyEmptyMembers(cluster))
             return List.of();
         List<Step> ways = new LostMajority(cluster).ways();
+        Optional<Step> start = AbsentMembers.startUnknownNodes(cluster);
         if (ways.isEmpty() && cluster.where(node -> node.is(Node.State.SILENT)).isEmpty())
             return List.of(
                     new Finding(
@@ -38,7 +40,8 @@ final class LostMajority {
                             "Only a backup has the data.",
                             Node.ids(cluster.nodes()),
                             ClusterView.keyspaces(cluster.groups, cluster.rings),
-                            List.of(Restores.ofCluster(cluster))));
+                            Stream.concat(start.stream(), Stream.of(Restores.ofCluster(cluster)))
+                                    .toList()));
         List<String> keyspaces =
                 ClusterView.keyspaces(stopped.isEmpty() ? List.of(cluster.first()) : stopped);
         List<String> unable =
@@ -52,6 +55,7 @@ final class LostMajority {
         else if (ways.isEmpty()
                 || cluster.facts.backups().isPresent()
                 || hasMetDamageAgain(cluster)) steps.add(Restores.ofCluster(cluster));
+        start.ifPresent(steps::addFirst);
         return List.of(
                 new Finding(
                         Finding.Kind.LOST_MAJORITY,

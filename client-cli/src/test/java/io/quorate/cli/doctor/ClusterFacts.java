@@ -133,6 +133,12 @@ final class ClusterFacts {
         return this;
     }
 
+    /** Adds the endpoint of a node that does not run, and that no member lists. */
+    ClusterFacts unknownNode(String id) {
+        ids.add(id);
+        return this;
+    }
+
     MemberFacts.Builder of(String id) {
         return running.get(id);
     }

@@ -18,6 +18,15 @@ class LostMajorityTest {
     private static final String FIRST = "config=unreplicated default=unreplicated";
 
     @Test
+    void aSilentEndpointThatNoSurvivorKnowsIsStartedBeforeAnythingIsGivenUp() {
+        var cluster = new ClusterFacts("n1 n2 n3").stop("n2", "n3");
+        List<String> ways = cluster.steps("n2", "n3");
+        List<String> withStart = cluster.unknownNode("n4").steps("n2", "n3");
+        assertEquals("start all", withStart.getFirst());
+        assertEquals(ways, withStart.subList(1, withStart.size()));
+    }
+
+    @Test
     void silentMembersAreStartedBeforeAnythingIsGivenUp() {
         var cluster = new ClusterFacts("n1 n2 n3").stop("n1", "n2");
         assertEquals(

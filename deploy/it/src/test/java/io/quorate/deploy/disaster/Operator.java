@@ -102,6 +102,7 @@ final class Operator {
                         .filter(id -> !unknown.contains(id))
                         .collect(Collectors.joining(","));
         if (!gone.isEmpty()) command.add("--gone=" + gone);
+        if (!unknown.isEmpty()) command.add("--endpoints=" + endpointsOfKnownNodes());
         reports.values().forEach(report -> command.add("--inspected=" + report));
         ProgramResult result = fleet.kvctl(command);
         Matcher noMember = NO_MEMBER.matcher(result.err());
@@ -112,6 +113,14 @@ final class Operator {
         var advice = new Advice(Advice.parse(result.text()));
         calledWiped = advice.membersIn("wiped");
         return advice;
+    }
+
+    /** The doctor asks to leave out the address of a lost machine that no survivor knows. */
+    private String endpointsOfKnownNodes() {
+        List<String> endpoints = new ArrayList<>(fleet.endpoints());
+        for (String id : unknown)
+            endpoints.remove(fleet.find(id).orElseThrow().node.clientAddress());
+        return String.join(",", endpoints);
     }
 
     private void inspectExitedNodes() {
