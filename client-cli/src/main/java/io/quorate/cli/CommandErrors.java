@@ -42,7 +42,7 @@ final class CommandErrors {
     static int report(Streams streams, CommandLine command, Exception failure) throws Exception {
         Object subcommand = command.getCommandSpec().userObject();
         String verb = verb(command.getCommandSpec());
-        boolean json = subcommand instanceof KvctlCommand its && its.wantsJson();
+        boolean json = subcommand instanceof KvctlCommand kvctlCommand && kvctlCommand.wantsJson();
         return switch (failure) {
             case KvException why -> {
                 Set<String> options = command.getCommandSpec().optionsMap().keySet();

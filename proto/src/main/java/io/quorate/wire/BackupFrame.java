@@ -28,8 +28,7 @@ import java.util.Optional;
 public final class BackupFrame {
 
     /**
-     * The latest backup format version. Its header lists the groups in the backup, except the
-     * metadata group (group 1).
+     * The latest backup format version. Its header lists the groups in the backup, except group 1.
      */
     public static final int VERSION_GROUPS = 2;
 
@@ -85,8 +84,8 @@ public final class BackupFrame {
 
     /**
      * Writes the header. If the backup has several groups, the header includes a random id, so that
-     * no two such backups begin with the same bytes. Their first part, the metadata group's
-     * snapshot, may be identical.
+     * no two such backups begin with the same bytes. Their first part, group 1's snapshot, may be
+     * identical.
      */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {

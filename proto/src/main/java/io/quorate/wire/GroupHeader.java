@@ -2,7 +2,7 @@ package io.quorate.wire;
 
 import io.grpc.Metadata;
 
-/** The header that names a call's target group. Without it, the call goes to the metadata group. */
+/** The header that names a call's target group. Without it, the call goes to group 1. */
 public final class GroupHeader {
 
     /** The header's key. Its value is the group's number in decimal digits. */

@@ -15,8 +15,8 @@ public final class TokenText {
     public static final String PREFIX = "q1.";
 
     /**
-     * The prefix of a session token that covers any group other than the metadata group. Older
-     * clients reject tokens with this prefix.
+     * The prefix of a session token that covers any group other than group 1. Older clients reject
+     * tokens with this prefix.
      */
     public static final String PREFIX_OF_GROUPS = "q2.";
 

@@ -4,78 +4,105 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
-import io.quorate.auth.Permit;
-import io.quorate.core.engine.GroupId;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 
 /**
- * Starts the parts of a call that has passed the dispatcher. Each is served or forwarded like a
- * call for its group, but is not authenticated, audited or counted again. Runs on the event loop.
+ * The calls that this node makes in its own process to serve one client's call: those that a call
+ * of etcd's API becomes, or the parts of a call that is split among partitions. They end with the
+ * client's call. Runs on the event loop.
  */
-public record InnerCalls(EventLoop loop, Router router) {
+public final class InnerCalls {
 
-    /** Starts a part of the call that has this context. It may end before this method returns. */
-    public <Q, A> LocalCall<Q, A> start(
-            Context outer,
-            GroupId group,
-            MethodDescriptor<Q, A> method,
-            Q request,
-            LocalCall.Caller<A> caller) {
-        Context context = Permit.of(outer).in(group).addTo(outer);
-        var call = new LocalCall<>(loop, context, Attributes.EMPTY, method, List.of(), caller);
-        var served = new ServiceCall<>(call, context);
-        call.start(
-                (_, headers) -> {
-                    served.start(
-                            () ->
-                                    router.forward(
-                                                    MethodSpecs.of(method),
-                                                    group,
-                                                    served,
-                                                    headers,
-                                                    Optional.of(request))
-                                            .orElseGet(
-                                                    () ->
-                                                            router.handler(group, method)
-                                                                    .startCall(served, headers)),
-                            _ -> {});
-                    return listenerOf(served);
-                },
-                new Metadata(),
-                List.of(request));
-        return call;
+    private final EventLoop loop;
+    private final Attributes connection;
+    private final SequencedSet<InnerCall<?, ?>> open = new LinkedHashSet<>();
+    private boolean hasEnded;
+
+    /** {@code connection} has the addresses and the certificate that the inner calls show. */
+    public InnerCalls(EventLoop loop, Attributes connection) {
+        this.loop = loop;
+        this.connection = connection;
     }
 
-    private static <Q> ServerCall.Listener<Q> listenerOf(ServiceCall<Q, ?> served) {
-        return new ServerCall.Listener<>() {
-            @Override
-            public void onMessage(Q request) {
-                served.toService(service -> service.onMessage(request));
-            }
+    /** Creates a call without starting it, so that its caller can keep it before any response. */
+    public <Q, A> InnerCall<Q, A> newCall(
+            Context context, MethodDescriptor<Q, A> method, LocalCall.Caller<A> caller) {
+        return new InnerCall<>(context, method, caller);
+    }
 
-            @Override
-            public void onHalfClose() {
-                served.toService(ServerCall.Listener::onHalfClose);
-            }
+    /** Tells all open calls that their callers can accept responses again. */
+    public void ready() {
+        List.copyOf(open).forEach(InnerCall::ready);
+    }
 
-            @Override
-            public void onReady() {
-                served.ready();
-            }
+    /** Cancels the open calls, and all that start later. Their callers get {@code CANCELLED}. */
+    public void end() {
+        hasEnded = true;
+        while (!open.isEmpty()) {
+            InnerCall<?, ?> call = open.getLast();
+            call.cancel();
+            call.reportCancelled();
+        }
+    }
 
-            @Override
-            public void onCancel() {
-                served.cancelled();
-            }
+    /** One inner call, with one request. */
+    public final class InnerCall<Q, A> implements LocalCall.Caller<A> {
 
-            @Override
-            public void onComplete() {
-                served.completed();
+        private final LocalCall.Caller<A> caller;
+        private final LocalCall<Q, A> call;
+
+        private InnerCall(
+                Context context, MethodDescriptor<Q, A> method, LocalCall.Caller<A> caller) {
+            this.caller = caller;
+            this.call = new LocalCall<>(loop, context, connection, method, List.of(), this);
+        }
+
+        /** Starts the call. It may end before this method returns. */
+        public void start(ServerCallHandler<Q, A> dispatcher, Metadata headers, Q request) {
+            if (hasEnded) {
+                reportCancelled();
+                return;
             }
-        };
+            open.add(this);
+            call.start(dispatcher, headers, List.of(request));
+        }
+
+        /** Ends the call without telling its caller. */
+        public void cancel() {
+            if (open.remove(this)) call.cancel();
+        }
+
+        /** Signals that the caller can accept responses again. */
+        public void ready() {
+            if (open.contains(this)) call.ready();
+        }
+
+        private void reportCancelled() {
+            caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
+        }
+
+        @Override
+        public void received(A response) {
+            caller.received(response);
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            open.remove(this);
+            caller.ended(failure);
+        }
+
+        @Override
+        public boolean isReady() {
+            return caller.isReady();
+        }
     }
 }

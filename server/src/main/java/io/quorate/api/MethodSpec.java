@@ -77,11 +77,11 @@ public record MethodSpec<Q>(
      * the request goes to the lowest-numbered group.
      *
      * @param mayBeRing whether the request may be routed to a quorum keyspace. If false, a request
-     *     that names a quorum keyspace goes to the metadata group (group 1)
+     *     that names a quorum keyspace goes to group 1
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
-        /** No keyspace: the request goes to the group in its header, or else the metadata group. */
+        /** No keyspace: the request goes to the group in its header, or else group 1. */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);
 

@@ -73,19 +73,19 @@ public final class MethodSpecs {
             byName(
                     read(KvGrpc.getGetMethod())
                             .requires(RequestPermissions::mayGet)
-                            .routedBy(its -> Target.of(its.getContext())),
+                            .routedBy(request -> Target.of(request.getContext())),
                     read(KvGrpc.getRangeMethod())
                             .requires(RequestPermissions::mayRange)
-                            .routedBy(its -> Target.of(its.getContext())),
+                            .routedBy(request -> Target.of(request.getContext())),
                     leader(KvGrpc.getPutMethod())
                             .requires(RequestPermissions::mayPut)
                             .routedBy(MethodSpecs::targetOfPut),
                     leader(KvGrpc.getDeleteMethod())
                             .requires(RequestPermissions::mayDelete)
-                            .routedBy(its -> Target.of(its.getContext())),
+                            .routedBy(request -> Target.of(request.getContext())),
                     anyMember(KvGrpc.getUpdateMethod())
                             .requires(RequestPermissions::mayUpdate)
-                            .routedBy(its -> Target.of(its.getContext())),
+                            .routedBy(request -> Target.of(request.getContext())),
                     leader(KvGrpc.getTxnMethod())
                             .requires(RequestPermissions::mayRunTxn)
                             .routedBy(MethodSpecs::targetOfTxn),
@@ -98,21 +98,22 @@ public final class MethodSpecs {
                     leader(KeyspacesGrpc.getCreatePlacedMethod()),
                     read(KeyspacesGrpc.getListMethod()),
                     read(KeyspacesGrpc.getDescribeMethod())
-                            .requires((user, its) -> user.sees(its.getName()))
-                            .routedBy(its -> Target.of(its.getName(), its.getContext())),
+                            .requires((user, request) -> user.sees(request.getName()))
+                            .routedBy(
+                                    request -> Target.of(request.getName(), request.getContext())),
                     leader(KeyspacesGrpc.getAlterMethod())
-                            .routedBy(its -> inGroup(its.getName(), its.getContext())),
+                            .routedBy(request -> inGroup(request.getName(), request.getContext())),
                     leader(KeyspacesGrpc.getDeleteMethod())
-                            .routedBy(its -> inGroup(its.getName(), its.getContext())),
+                            .routedBy(request -> inGroup(request.getName(), request.getContext())),
                     read(KeyspacesGrpc.getRepairMethod())
-                            .routedBy(its -> Target.of(its.getName(), NO_CONTEXT)),
+                            .routedBy(request -> Target.of(request.getName(), NO_CONTEXT)),
                     leader(KeyspacesGrpc.getRecoverMethod()),
                     leader(ClientsGrpc.getRegisterMethod()),
                     leader(ClientsGrpc.getKeepAliveMethod()).countsAs(Kind.RENEWAL),
                     leader(ClientsGrpc.getForgetMethod()),
                     anyMember(WatchGrpc.getWatchMethod())
                             .requires(RequestPermissions::mayWatch)
-                            .routedBy(its -> Target.of(its.getContext()))
+                            .routedBy(request -> Target.of(request.getContext()))
                             .countsAs(Kind.WATCH),
                     leader(LeasesGrpc.getGrantMethod()),
                     leader(LeasesGrpc.getKeepAliveMethod()).countsAs(Kind.RENEWAL),
@@ -128,39 +129,43 @@ public final class MethodSpecs {
                     leader(HistoryGrpc.getSkipRevisionsMethod())
                             .requires((user, _) -> user.mayWriteSomewhere()),
                     read(LoadingGrpc.getDumpKeysMethod())
-                            .requires((user, its) -> user.mayDump(its.getContext()))
-                            .routedBy(its -> keyspaceOf(its.getContext())),
+                            .requires((user, request) -> user.mayDump(request.getContext()))
+                            .routedBy(request -> keyspaceOf(request.getContext())),
                     read(LoadingGrpc.getDumpLeasesMethod())
-                            .requires((user, its) -> user.mayDump(its.getContext()))
-                            .routedBy(its -> keyspaceOf(its.getContext())),
+                            .requires((user, request) -> user.mayDump(request.getContext()))
+                            .routedBy(request -> keyspaceOf(request.getContext())),
                     leader(LoadingGrpc.getHoldHistoryMethod())
-                            .requires((user, its) -> user.mayDump(its.getContext()))
-                            .routedBy(its -> keyspaceOf(its.getContext()))
+                            .requires((user, request) -> user.mayDump(request.getContext()))
+                            .routedBy(request -> keyspaceOf(request.getContext()))
                             .with(Trait.REPEATABLE),
                     leader(LoadingGrpc.getLoadMethod())
-                            .requires((user, its) -> user.mayLoad(its.getContext()))
-                            .routedBy(its -> keyspaceOf(its.getContext()))
+                            .requires((user, request) -> user.mayLoad(request.getContext()))
+                            .routedBy(request -> keyspaceOf(request.getContext()))
                             .with(Trait.REPEATABLE),
                     read(TransactionsGrpc.getListMethod()),
                     leader(TransactionsGrpc.getPauseMethod()),
                     leader(LocksGrpc.getLockMethod())
-                            .requires((user, its) -> user.mayLock(its.getContext(), its.getName()))
+                            .requires(
+                                    (user, request) ->
+                                            user.mayLock(request.getContext(), request.getName()))
                             .with(Trait.REPEATABLE),
                     leader(LocksGrpc.getUnlockMethod())
-                            .requires((user, its) -> user.mayUse(its.getFence())),
+                            .requires((user, request) -> user.mayUse(request.getFence())),
                     leader(ElectionsGrpc.getCampaignMethod())
-                            .requires((user, its) -> user.mayLock(its.getContext(), its.getName()))
+                            .requires(
+                                    (user, request) ->
+                                            user.mayLock(request.getContext(), request.getName()))
                             .with(Trait.REPEATABLE),
                     leader(ElectionsGrpc.getProclaimMethod())
-                            .requires((user, its) -> user.mayUse(its.getFence())),
+                            .requires((user, request) -> user.mayUse(request.getFence())),
                     leader(ElectionsGrpc.getResignMethod())
-                            .requires((user, its) -> user.mayUse(its.getFence())),
+                            .requires((user, request) -> user.mayUse(request.getFence())),
                     read(ElectionsGrpc.getLeaderMethod())
                             .requires(RequestPermissions::maySeeLeader)
-                            .routedBy(its -> Target.of(its.getContext())),
+                            .routedBy(request -> Target.of(request.getContext())),
                     anyMember(ElectionsGrpc.getObserveMethod())
                             .requires(RequestPermissions::maySeeLeader)
-                            .routedBy(its -> Target.of(its.getContext()))
+                            .routedBy(request -> Target.of(request.getContext()))
                             .countsAs(Kind.WATCH),
                     read(ClusterGrpc.getStatusMethod()).with(Trait.OF_MEMBER),
                     leader(ClusterGrpc.getAddMembersMethod()),
@@ -199,9 +204,9 @@ public final class MethodSpecs {
                     leader(UsersGrpc.getDeleteMethod()),
                     read(UsersGrpc.getListMethod()),
                     leader(UsersGrpc.getSetPasswordMethod())
-                            .requires((user, its) -> user.isRootOr(its.getName())),
+                            .requires((user, request) -> user.isRootOr(request.getName())),
                     leader(UsersGrpc.getSignOutMethod())
-                            .requires((user, its) -> user.isRootOr(its.getName())),
+                            .requires((user, request) -> user.isRootOr(request.getName())),
                     leader(UsersGrpc.getGrantRoleMethod()),
                     leader(UsersGrpc.getRevokeRoleMethod()),
                     leader(UsersGrpc.getSetHomeMethod()),
@@ -278,9 +283,9 @@ public final class MethodSpecs {
     private static boolean hasLease(Txn txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                 .anyMatch(
-                        its ->
-                                its.getPut().getLease() != 0
-                                        || (its.hasTxn() && hasLease(its.getTxn())));
+                        operation ->
+                                operation.getPut().getLease() != 0
+                                        || (operation.hasTxn() && hasLease(operation.getTxn())));
     }
 
     private static Target targetOfMultiTxn(MultiTxnRequest txn) {

@@ -57,7 +57,7 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     final LocalClient local;
     final ServerCall<MultiplexRequest, MultiplexResponse> call;
     final Context context = Context.current();
-    private final Multiplexer multiplexer;
+    private final MultiplexService multiplexer;
     private final EventLoop loop;
     private final Metadata headers;
     private final CallMeter meter = CallMeter.ofCall();
@@ -83,7 +83,7 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private Optional<StatusRuntimeException> refusal = Optional.empty();
 
     MultiplexedStream(
-            Multiplexer multiplexer,
+            MultiplexService multiplexer,
             ServerCall<MultiplexRequest, MultiplexResponse> call,
             Metadata headers) {
         this.multiplexer = multiplexer;
@@ -182,7 +182,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
                 if (pipeline.isEmpty()) open(frame.getId(), frame.getOpen());
                 else endWith(GrpcErrors.invalid("a pipeline with this id is open already"));
             }
-            case BATCH -> pipeline.ifPresent(its -> its.receive(frame));
+            case BATCH ->
+                    pipeline.ifPresent(multiplexedPipeline -> multiplexedPipeline.receive(frame));
             case HALF_CLOSE -> pipeline.ifPresent(MultiplexedPipeline::halfClose);
             case CANCEL -> pipeline.ifPresent(_ -> open.remove(frame.getId()).cancel());
             case KIND_NOT_SET -> endWith(GrpcErrors.invalid("a frame is empty or unknown"));
@@ -190,15 +191,15 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     private void open(long id, PipelineRequestFrame.Open fields) {
-        var its = new Metadata();
-        its.merge(headers);
+        var metadata = new Metadata();
+        metadata.merge(headers);
         // If a header is repeated, the last value counts.
         if (fields.getGroup() != 0)
-            its.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
-        if (fields.getRedirect()) RedirectHeader.addTo(its);
-        var pipeline = new MultiplexedPipeline(this, id, its);
+            metadata.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
+        if (fields.getRedirect()) RedirectHeader.addTo(metadata);
+        var pipeline = new MultiplexedPipeline(this, id, metadata);
         open.put(id, pipeline);
-        pipeline.start(its);
+        pipeline.start(metadata);
     }
 
     void send(long id, PipelineResponse results) {

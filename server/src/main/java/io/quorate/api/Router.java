@@ -2,28 +2,32 @@ package io.quorate.api;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
 import io.quorate.api.MethodSpec.Target;
-import io.quorate.api.forward.LeaderForwarder;
-import io.quorate.api.forward.MemberForwarder;
-import io.quorate.api.forward.ReplicaForwarder;
+import io.quorate.api.MethodSpec.Trait;
+import io.quorate.api.forward.CallRoute;
+import io.quorate.api.forward.Forwarder;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.KnownRights;
+import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.replica.api.Failure;
-import io.quorate.v1.ConsistencyLevel;
-import io.quorate.v1.RequestContext;
-import io.quorate.wire.ClusterHeader;
-import io.quorate.wire.GroupHeader;
-import io.quorate.wire.KeyspaceHeader;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.wire.MemberHeader;
 import io.quorate.wire.RedirectHeader;
 
 import java.util.Comparator;
@@ -31,258 +35,268 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Decides where a call is served: in which group, and at which member. This is the only place that
- * routes calls. Runs on the event loop.
+ * Decides where a call is served. The calls of all APIs are routed here, in two steps.
+ *
+ * <p><b>Which group?</b> The {@link Dispatcher} asks this first, because rights are checked in that
+ * group. A client may name the group in a header, as the Java client does. Otherwise the group is
+ * that of the request's keyspace ({@link #groupOf(Target)}). A request that names no keyspace gets
+ * the one of its header or of its user's home ({@link #groupOf(GroupId, GroupId, Metadata)}), and
+ * else the default keyspace, which is in group 1.
+ *
+ * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
+ * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
+ * client.
+ *
+ * <p>A call of etcd's API first asks {@link #routeEtcd} whether this node has its keyspace. If so,
+ * it becomes calls of Quorate's own API, and each of those takes the two steps.
+ *
+ * <p>Runs on the event loop.
  */
 public final class Router {
 
-    /** What a request uses if it names no keyspace: the default one, always in group 1. */
-    private static final List<String> ONLY_DEFAULT = List.of("");
+    /** Where a call of etcd's API is translated into calls of Quorate's API. */
+    public enum EtcdRoute {
+        /** On this node, which has a replica of the call's keyspace. */
+        LOCAL,
+        /** On another node: the translation reads a replica's revision and history directly. */
+        REPLICA,
+        /** On this node, once it has opened the keyspace's new group. */
+        LOCAL_LATER
+    }
 
-    private record Group(GroupCalls calls, Map<String, ServerMethodDefinition<?, ?>> methods) {}
+    /** A group of which this node has a replica, and its services' methods by their full names. */
+    private record HostedGroup(
+            GroupCalls calls, Map<String, ServerMethodDefinition<?, ?>> methods) {
 
+        boolean takesCalls() {
+            return calls.serves().getAsBoolean();
+        }
+    }
+
+    private final NodeId self;
     private final Supplier<Directory> directory;
+    private final Supplier<Members> members;
     private final KnownRights known;
     private final PeerDirectory peers;
-    private final MemberForwarder members;
-    private final ReplicaForwarder replicas;
+    private final ReplicaLocator replicas;
+    private final CallSplitter splitter;
     private final Map<String, ServerMethodDefinition<?, ?>> nodeMethods;
-    private final Map<GroupId, Group> groups = new HashMap<>();
+    private final Map<GroupId, HostedGroup> groups = new HashMap<>();
+    private boolean isStopping;
 
     /**
      * @param directory the newest directory of groups that this node has seen
+     * @param members the cluster's members
      * @param nodeServices the services that belong to no group, such as the health check
      */
     public Router(
             Supplier<Directory> directory,
+            Supplier<Members> members,
             KnownRights known,
             PeerDirectory peers,
-            MemberForwarder members,
-            ReplicaForwarder replicas,
+            ReplicaLocator replicas,
+            CallSplitter splitter,
             List<ServerServiceDefinition> nodeServices) {
+        this.self = replicas.self();
         this.directory = directory;
+        this.members = members;
         this.known = known;
         this.peers = peers;
-        this.members = members;
         this.replicas = replicas;
+        this.splitter = splitter;
         this.nodeMethods = byName(nodeServices);
     }
 
-    /** The methods of services, by their full names. */
-    static Map<String, ServerMethodDefinition<?, ?>> byName(
-            List<ServerServiceDefinition> services) {
-        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-        for (ServerServiceDefinition service : services) {
-            for (var method : service.getMethods())
-                methods.put(method.getMethodDescriptor().getFullMethodName(), method);
-        }
-        return methods;
-    }
-
-    public void add(GroupId group, GroupCalls calls) {
-        groups.put(group, new Group(calls, byName(calls.services())));
-    }
-
-    public void remove(GroupId group) {
-        groups.remove(group).calls().onStop().run();
-    }
-
-    public void stop() {
-        replicas.stop();
-        groups.values().forEach(group -> group.calls().onStop().run());
-    }
-
-    /** The group named in the headers, by default 1. Throws a gRPC error for an invalid number. */
-    static GroupId groupOf(Metadata headers) {
-        try {
-            return namesGroup(headers)
-                    ? new GroupId(Integer.parseInt(headers.get(GroupHeader.KEY)))
-                    : GroupId.FIRST;
-        } catch (IllegalArgumentException noNumber) {
-            throw GrpcErrors.invalid("the header quorate-group is no number from 1 to 2^31 - 1");
-        }
-    }
-
-    private static boolean namesGroup(Metadata headers) {
-        return headers.containsKey(GroupHeader.KEY) && !isAuto(headers);
-    }
-
-    /** Whether the client chooses the group itself, as the Java client does. */
-    static boolean isRoutedByClient(Metadata headers) {
-        return namesGroup(headers)
-                || RedirectHeader.isIn(headers)
-                || (headers.containsKey(ClusterHeader.KEY) && !isAuto(headers));
-    }
-
-    private static boolean isAuto(Metadata headers) {
-        return GroupHeader.AUTO.equals(headers.get(GroupHeader.KEY));
-    }
-
-    /** The keyspaces by which to route a request; none if the client does its own routing. */
-    static <Q> Target targetOf(MethodSpec<Q> spec, Q request, Metadata headers) {
-        if (spec.target().isEmpty() || RedirectHeader.isIn(headers) || namesGroup(headers))
-            return Target.NONE;
-        Target target = spec.target().get().apply(request);
-        if (target.keyspaces().equals(ONLY_DEFAULT)) return Target.NONE;
-        RequestContext context = target.context();
-        boolean isInSession =
-                context.getLevel() == ConsistencyLevel.SESSION
-                        || !context.getSessionToken().isEmpty();
-        // Send exactly-once writes to the default group, group 1, whatever their keyspace: a client
-        // id is valid in only one group. Do the same for session requests, unless they ask for
-        // automatic routing: the Java client 0.1.0 assumes that a session's revisions all come from
-        // group 1. If the keyspace is in another group, group 1 returns an error that tells the
-        // client which header to set.
-        if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum keyspace: the client omits the required
-        // quorum options and causal contexts until it knows that the keyspace is one. The request
-        // goes to group 1 (the default) instead, whose error tells the client the keyspace's kind.
-        // A Java client is recognized by its cluster header.
-        boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
-        return mayBeJavaClient ? target.neverRing() : target;
-    }
-
     /**
-     * Whether this node does not know the keyspace by which the request is routed. It may have just
-     * been created through another member.
-     */
-    boolean isUnknown(Target target) {
-        return lowest(target)
-                .filter(name -> directory.get().named(name).isEmpty() && !known.hasKeyspace(name))
-                .isPresent();
-    }
-
-    /**
-     * The group or quorum keyspace that serves the request's keyspaces. Empty if the routing table
-     * does not list them. Keyspaces of group 1, the metadata group, are never listed there.
-     */
-    Optional<GroupId> locate(Target target) {
-        return lowest(target)
-                .flatMap(directory.get()::named)
-                .filter(location -> location.ring().isEmpty() || target.mayBeRing())
-                .map(KeyspaceLocation::group);
-    }
-
-    /**
-     * Returns the request's keyspace with the lowest group number. An unknown keyspace counts as
-     * being in the metadata group, which has number 1.
-     */
-    private Optional<String> lowest(Target target) {
-        List<String> names = target.keyspaces();
-        if (names.isEmpty()) return Optional.empty();
-        if (names.size() == 1) return Optional.of(names.getFirst());
-        return names.stream().min(Comparator.comparing(this::groupOf));
-    }
-
-    private GroupId groupOf(String keyspace) {
-        return directory.get().named(keyspace).map(KeyspaceLocation::group).orElse(GroupId.FIRST);
-    }
-
-    /** The forwarder for a client's call, if the call needs a leader and another member leads. */
-    Optional<LeaderForwarder> forwarder(MethodSpec<?> spec, GroupId group, Metadata headers) {
-        if (!spec.is(MethodSpec.Trait.AT_LEADER)
-                || RedirectHeader.isIn(headers)
-                || members.isForOther(headers)
-                || elsewhere(spec, group).isPresent()) return Optional.empty();
-        return Optional.ofNullable(groups.get(group))
-                .flatMap(its -> its.calls().forwarder())
-                .filter(LeaderForwarder::hasOtherLeader);
-    }
-
-    /**
-     * Forwards a client's call to the member that its header names, to a node that holds its group,
-     * or to the leader. Empty if this node is to serve it. Throws a gRPC error if the call must go
-     * to another node, and is not forwarded.
+     * Decides which node serves a call of a group. The first rule that applies wins:
+     *
+     * <ol>
+     *   <li>If other partitions hold some of the call's keys, the call is split among them.
+     *   <li>A call that another member has forwarded is served here. It is never forwarded again.
+     *   <li>If a header names another member, the call goes there.
+     *   <li>If the group is placed on other nodes, the call goes to one of its replicas.
+     *   <li>If only the leader can serve the call and another member leads, the call goes there.
+     *   <li>Otherwise this node serves the call. If it follows, it may still answer "not the
+     *       leader".
+     * </ol>
      *
      * @param first the call's first request, if that has arrived
      */
-    <Q, A> Optional<ServerCall.Listener<Q>> forward(
+    <Q, A> CallRoute<Q, A> route(
+            Port port,
             MethodSpec<Q> spec,
+            MethodDescriptor<Q, A> method,
             GroupId group,
-            ServerCall<Q, A> call,
+            Metadata headers,
+            Optional<Q> first) {
+        if (first.isPresent() && method.getType().clientSendsOneMessage()) {
+            var split = splitter.split(this, group, method, first.get());
+            if (split.isPresent()) return split.get();
+        }
+        return port == Port.PEERS
+                ? routeForwarded(spec, method, group)
+                : routeInGroup(spec, method, group, headers, first);
+    }
+
+    /** Routes a call that is not split, or one part of a call that is: rules 3 to 6. */
+    <Q, A> CallRoute<Q, A> routeInGroup(
+            MethodSpec<Q> spec,
+            MethodDescriptor<Q, A> method,
+            GroupId group,
             Metadata headers,
             Optional<Q> first) {
         requireNotLost(spec, group);
-        if (members.isForOther(headers))
-            return Optional.of(members.forward(call, headers, errors(group)));
-        Optional<ReplicaSet> placed = elsewhere(spec, group);
-        if (placed.isPresent())
-            return Optional.of(forward(spec, placed.get(), call, headers, errors(group)));
-        String name = spec.method().getFullMethodName();
-        return forwarder(spec, group, headers)
-                .filter(_ -> hosted(group).methods().containsKey(name))
-                .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)));
+        if (namesOtherMember(headers)) return toNamedMember(method, group, headers);
+        Optional<ReplicaSet> elsewhere = placedElsewhere(spec, group);
+        if (elsewhere.isPresent()) return toReplica(spec, group, elsewhere.get(), headers);
+        Optional<Member> leader = otherLeader(spec, group, headers);
+        if (leader.isPresent() && first.isPresent() && needsLeader(method, group, first.get()))
+            return new CallRoute.Leader<>(group, leader.get());
+        return local(method, group);
     }
 
-    private <Q, A> ServerCall.Listener<Q> forward(
-            MethodSpec<Q> spec,
-            ReplicaSet placed,
-            ServerCall<Q, A> call,
-            Metadata headers,
-            GrpcErrors ofGroup) {
-        if (spec.is(MethodSpec.Trait.OF_MEMBER)) throw ofGroup.noReplica(placed.nodes());
-        // A watch does not follow redirects.
-        boolean isStream = spec.method().getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
-        boolean isRead = isStream || spec.is(MethodSpec.Trait.READ_ONLY);
-        boolean isForAnyReplica = isRead && !spec.is(MethodSpec.Trait.AT_LEADER);
-        if (RedirectHeader.isIn(headers) && !isStream) {
-            var redirect = replicas.redirect(placed, isForAnyReplica, ofGroup);
-            if (redirect.isPresent()) throw redirect.get();
-        }
-        var passed = new Metadata();
-        passed.merge(headers, Set.of(KeyspaceHeader.KEY, ReplicaForwarder.NEEDS_LEADER));
-        return replicas.forward(call, passed, isRead, placed, ofGroup);
-    }
-
-    /** Throws a gRPC error if a peer's call is for a placed group that this node does not serve. */
-    void requireReplica(MethodSpec<?> spec, GroupId group) {
+    private <Q, A> CallRoute<Q, A> routeForwarded(
+            MethodSpec<Q> spec, MethodDescriptor<Q, A> method, GroupId group) {
         requireNotLost(spec, group);
-        Optional<ReplicaSet> placed = elsewhere(spec, group);
-        if (placed.isEmpty()) return;
-        throw spec.is(MethodSpec.Trait.OF_MEMBER)
-                ? errors(group).noReplica(placed.get().nodes())
-                : replicas.redirect(placed.get(), false, errors(group))
-                        .orElseGet(() -> errors(group).of(new Failure.NotLeader(Optional.empty())));
+        Optional<ReplicaSet> elsewhere = placedElsewhere(spec, group);
+        if (elsewhere.isEmpty()) return local(method, group);
+        GrpcErrors errors = errors(group);
+        if (spec.is(Trait.OF_MEMBER)) throw errors.noReplica(elsewhere.get().nodes());
+        throw replicas.redirect(elsewhere.get(), false, errors).orElseGet(() -> noLeader(group));
     }
 
-    private void requireNotLost(MethodSpec<?> spec, GroupId group) {
-        if (!MethodSpecs.isOfGrpc(spec.method())) requireNotLost(group);
+    private boolean namesOtherMember(Metadata headers) {
+        String named = headers.get(MemberHeader.KEY);
+        return named != null && !named.equals(self.name());
     }
 
-    /** Throws a gRPC error if a group has lost its data. */
-    public void requireNotLost(GroupId group) {
-        if (group.isFirst()) return;
-        Optional<KeyspaceLocation> lost =
-                directory.get().find(group).filter(KeyspaceLocation::isLost);
-        if (lost.isPresent()) throw KeyspaceErrors.lost(lost.get());
+    private <Q, A> CallRoute<Q, A> toNamedMember(
+            MethodDescriptor<Q, A> method, GroupId group, Metadata headers) {
+        String named = headers.get(MemberHeader.KEY);
+        if (!NodeId.isValid(named))
+            throw GrpcErrors.invalid("the header quorate-member is not the id of a member");
+        if (method.getType() != MethodType.UNARY)
+            throw GrpcErrors.unsupported("a stream is not forwarded to a given member; not done");
+        var id = new NodeId(named);
+        Member member =
+                members.get().find(id).orElseThrow(() -> GrpcErrors.memberUnreachable(self, id));
+        return new CallRoute.NamedMember<>(group, member);
     }
 
-    /** The replica set of a call's group, if that is placed and this node cannot serve the call. */
-    private Optional<ReplicaSet> elsewhere(MethodSpec<?> spec, GroupId id) {
+    /** The replicas of a placed group, unless this node's own replica can serve the call. */
+    private Optional<ReplicaSet> placedElsewhere(MethodSpec<?> spec, GroupId id) {
         if (id.isFirst()) return Optional.empty();
-        Group group = groups.get(id);
-        if (group != null
-                && !spec.is(MethodSpec.Trait.OF_ETCD)
-                && (group.calls().serves().getAsBoolean() || spec.is(MethodSpec.Trait.OF_MEMBER)))
-            return Optional.empty();
-        return nodeMethods.containsKey(spec.method().getFullMethodName())
+        HostedGroup group = groups.get(id);
+        // A call of etcd's API comes here only after routeEtcd has sent it to a replica.
+        boolean isServedHere =
+                group != null
+                        && !spec.is(Trait.OF_ETCD)
+                        && (group.takesCalls() || spec.is(Trait.OF_MEMBER));
+        return isServedHere || nodeMethods.containsKey(spec.method().getFullMethodName())
                 ? Optional.empty()
                 : directory.get().replicasOf(id);
     }
 
-    /** Whether calls for a group that this node does not serve can go to other nodes. */
-    public boolean isPlaced(GroupId group) {
-        return directory.get().replicasOf(group).isPresent();
+    /**
+     * Routes a call to a node of a placed group, or redirects a client that can go there itself.
+     */
+    private <Q, A> CallRoute<Q, A> toReplica(
+            MethodSpec<Q> spec, GroupId group, ReplicaSet placed, Metadata headers) {
+        GrpcErrors errors = errors(group);
+        if (spec.is(Trait.OF_MEMBER)) throw errors.noReplica(placed.nodes());
+        boolean isStream = spec.method().getType() == MethodType.SERVER_STREAMING;
+        boolean isRead = isStream || spec.is(Trait.READ_ONLY);
+        // The Java client does not follow the redirect of a stream, such as a watch.
+        if (RedirectHeader.isIn(headers) && !isStream) {
+            var redirect = replicas.redirect(placed, isRead && !spec.is(Trait.AT_LEADER), errors);
+            if (redirect.isPresent()) throw redirect.get();
+        }
+        if (isStopping) throw errors.of(new Failure.ShuttingDown());
+        Member node =
+                replicas.forwardingTarget(group, placed, isRead)
+                        .orElseThrow(() -> errors.unreachable(placed.nodes()));
+        return new CallRoute.Replica<>(group, node, placed, isRead);
     }
 
-    /** Whether a group holds only a part of its keyspace. */
-    public boolean isPartition(GroupId group) {
-        return !group.isFirst()
-                && directory.get().find(group).flatMap(KeyspaceLocation::partition).isPresent();
+    /**
+     * The group's leader, if that is another member and the method is the leader's. Empty for a
+     * client that follows redirects, because the follower's answer sends it to the leader.
+     */
+    private Optional<Member> otherLeader(MethodSpec<?> spec, GroupId id, Metadata headers) {
+        if (!spec.is(Trait.AT_LEADER) || RedirectHeader.isIn(headers)) return Optional.empty();
+        HostedGroup group = groups.get(id);
+        return group == null ? Optional.empty() : group.calls().otherLeader().get();
+    }
+
+    /** Whether to forward a leader's method. A pipeline that begins with only gets stays here. */
+    private boolean needsLeader(MethodDescriptor<?, ?> method, GroupId group, Object first) {
+        boolean onlyReads =
+                first instanceof PipelineRequest batch
+                        && batch.getOperationsList().stream().allMatch(PipelineOperation::hasGet);
+        return !isStopping
+                && !onlyReads
+                && hosted(group).methods().containsKey(method.getFullMethodName());
+    }
+
+    /** Whether a stream may go to the leader, so that its route depends on its first request. */
+    boolean needsFirstRequest(Port port, MethodSpec<?> spec, GroupId group, Metadata headers) {
+        return port != Port.PEERS
+                && otherLeader(spec, group, headers).isPresent()
+                && !namesOtherMember(headers)
+                && placedElsewhere(spec, group).isEmpty();
+    }
+
+    /** Why a later request of a stream cannot follow the stream's route; empty if it can. */
+    Optional<StatusRuntimeException> whyNotInStream(GroupId group, Object request) {
+        return splitter.whyNotIn(group, request);
+    }
+
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    private <Q, A> CallRoute<Q, A> local(MethodDescriptor<Q, A> method, GroupId group) {
+        String name = method.getFullMethodName();
+        ServerMethodDefinition<?, ?> served =
+                nodeMethods.containsKey(name)
+                        ? nodeMethods.get(name)
+                        : hosted(group).methods().get(name);
+        if (served != null)
+            return new CallRoute.Local<>((ServerCallHandler<Q, A>) served.getServerCallHandler());
+        if (directory.get().find(group).flatMap(KeyspaceLocation::ring).isEmpty())
+            errors(group).requireFirstGroup();
+        throw KeyspaceErrors.needsConsensus(name.substring(name.lastIndexOf('.') + 1));
+    }
+
+    private HostedGroup hosted(GroupId id) {
+        HostedGroup group = groups.get(id);
+        if (group != null) return group;
+        if (directory.get().hasEnded(id)) throw KeyspaceErrors.deleted();
+        // This node may not have learned of a newly created group yet, so send a retryable error.
+        throw noLeader(id);
+    }
+
+    /**
+     * Decides where a call of etcd's API runs. Throws a gRPC error if its keyspace cannot serve it.
+     */
+    public EtcdRoute routeEtcd(SelectedKeyspace keyspace) {
+        GroupId id = keyspace.group();
+        if (id.isFirst()) return EtcdRoute.LOCAL;
+        if (keyspace.isQuorum())
+            throw GrpcErrors.unsupported(
+                    "'"
+                            + keyspace.name()
+                            + "' is a quorum keyspace, and etcd's API needs one order of"
+                            + " revisions: use a consensus keyspace; not done");
+        if (directory.get().find(id).flatMap(KeyspaceLocation::partition).isPresent())
+            throw KeyspaceErrors.needsOneGroup(
+                    "etcd's API", "use Quorate's own API, or a keyspace without partitions");
+        requireNotLost(id);
+        if (groups.containsKey(id) && groups.get(id).takesCalls()) return EtcdRoute.LOCAL;
+        return directory.get().replicasOf(id).isPresent()
+                ? EtcdRoute.REPLICA
+                : EtcdRoute.LOCAL_LATER;
     }
 
     /** Whether a placed group has a leader, by the reports of its nodes. */
@@ -294,29 +308,93 @@ public final class Router {
                 .isPresent();
     }
 
-    /** This node's handler of a method in a group. Throws a gRPC error if there is none. */
-    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
-    <Q, A> ServerCallHandler<Q, A> handler(GroupId id, MethodDescriptor<Q, A> method) {
-        String name = method.getFullMethodName();
-        ServerMethodDefinition<?, ?> served =
-                nodeMethods.containsKey(name)
-                        ? nodeMethods.get(name)
-                        : hosted(id).methods().get(name);
-        if (served != null) return (ServerCallHandler<Q, A>) served.getServerCallHandler();
-        if (directory.get().find(id).flatMap(KeyspaceLocation::ring).isEmpty())
-            errors(id).requireFirstGroup();
-        throw KeyspaceErrors.needsConsensus(name.substring(name.lastIndexOf('.') + 1));
+    private void requireNotLost(MethodSpec<?> spec, GroupId group) {
+        if (!group.isFirst() && !MethodSpecs.isOfGrpc(spec.method())) requireNotLost(group);
     }
 
-    private Group hosted(GroupId id) {
-        Group group = groups.get(id);
-        if (group != null) return group;
-        if (directory.get().hasEnded(id)) throw KeyspaceErrors.deleted();
-        // This node may not have learned of a newly created group yet, so send a retryable error.
-        throw errors(id).of(new Failure.NotLeader(Optional.empty()));
+    private void requireNotLost(GroupId group) {
+        Optional<KeyspaceLocation> lost =
+                directory.get().find(group).filter(KeyspaceLocation::isLost);
+        if (lost.isPresent()) throw KeyspaceErrors.lost(lost.get());
+    }
+
+    /**
+     * The group of a call before its request is read.
+     *
+     * @param named the group that the call's headers name, by default group 1
+     * @param selected the group of the keyspace that a header or the user's home selects
+     */
+    static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
+        return RoutingHeaders.isRoutedByClient(headers) ? named : selected;
+    }
+
+    /**
+     * The group of a request's keyspace, or the lowest group if it names several. The directory
+     * does not list the keyspaces of group 1, so that group also gets every unknown name.
+     */
+    GroupId groupOf(Target target) {
+        return inLowestGroup(target)
+                .flatMap(directory.get()::named)
+                .filter(location -> location.ring().isEmpty() || target.mayBeRing())
+                .map(KeyspaceLocation::group)
+                .orElse(GroupId.FIRST);
+    }
+
+    /**
+     * Whether this node does not know the keyspace by which a request is routed. The keyspace may
+     * have just been created through another member.
+     */
+    boolean isUnknown(Target target) {
+        return inLowestGroup(target)
+                .filter(name -> directory.get().named(name).isEmpty() && !known.hasKeyspace(name))
+                .isPresent();
+    }
+
+    private Optional<String> inLowestGroup(Target target) {
+        List<String> names = target.keyspaces();
+        if (names.isEmpty()) return Optional.empty();
+        if (names.size() == 1) return Optional.of(names.getFirst());
+        Function<String, GroupId> group =
+                name ->
+                        directory
+                                .get()
+                                .named(name)
+                                .map(KeyspaceLocation::group)
+                                .orElse(GroupId.FIRST);
+        return names.stream().min(Comparator.comparing(group));
+    }
+
+    private StatusRuntimeException noLeader(GroupId group) {
+        return errors(group).of(new Failure.NotLeader(Optional.empty()));
     }
 
     private GrpcErrors errors(GroupId group) {
         return new GrpcErrors(peers, group);
+    }
+
+    /** Begins to route calls to this node's replica of a group or ring. */
+    public void add(GroupId group, GroupCalls calls) {
+        groups.put(group, new HostedGroup(calls, byName(calls.services())));
+    }
+
+    void remove(GroupId group) {
+        groups.remove(group).calls().onStop().run();
+    }
+
+    /** Routes no more calls to leaders or replicas, and stops the services of all groups. */
+    void stop() {
+        isStopping = true;
+        groups.values().forEach(group -> group.calls().onStop().run());
+    }
+
+    /** The methods of services, by their full names. */
+    static Map<String, ServerMethodDefinition<?, ?>> byName(
+            List<ServerServiceDefinition> services) {
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        for (ServerServiceDefinition service : services) {
+            for (var method : service.getMethods())
+                methods.put(method.getMethodDescriptor().getFullMethodName(), method);
+        }
+        return methods;
     }
 }

@@ -76,8 +76,8 @@ public final class AccessControl {
      * Rate-limits a user's sign-outs and password changes. These calls need no permission, yet each
      * costs a log entry in every group and a flush in group 1.
      */
-    final Throttle ownChanges =
-            new Throttle("sign-outs and new passwords of this user", System::nanoTime);
+    final AttemptLimiter ownChanges =
+            new AttemptLimiter("sign-outs and new passwords of this user", System::nanoTime);
 
     private final Set<OpenStream> streams = new LinkedHashSet<>();
     private Optional<EngineView> cluster = Optional.empty();
@@ -93,10 +93,9 @@ public final class AccessControl {
     private long awaitedIndex;
 
     /**
-     * @param firstGroup passes requests to the local replica of the metadata group, which stores
-     *     the users
-     * @param staleMax how long the node keeps authorizing calls while the metadata group has no
-     *     leader; empty for no limit
+     * @param firstGroup passes requests to the local replica of group 1, which stores the users
+     * @param staleMax how long the node keeps authorizing calls while group 1 has no leader; empty
+     *     for no limit
      * @param passwordRounds the hash iterations for each new password
      */
     public AccessControl(
@@ -125,8 +124,8 @@ public final class AccessControl {
     }
 
     /**
-     * Sets the consensus engine of the metadata group. Access control learns the cluster's members
-     * and leader from that engine.
+     * Sets the consensus engine of group 1. Access control learns the cluster's members and leader
+     * from that engine.
      */
     public void follow(EngineView first) {
         cluster = Optional.of(first);
@@ -148,11 +147,12 @@ public final class AccessControl {
         Optional<CallerHeader> caller = forwarded.flatMap(CallerHeader::parse);
         String address =
                 caller.map(CallerHeader::address)
-                        .filter(its -> !its.isEmpty())
+                        .filter(forwardedFrom -> !forwardedFrom.isEmpty())
                         .orElseGet(remote::ipAddress);
         var permit = new Permit(rights, group, address);
         var authorizer = new CallAuthorizer(this, port, policy, remote, permit);
-        caller.ifPresent(its -> authorizer.setCredential(new Credential.Forwarded(its.caller())));
+        caller.ifPresent(
+                header -> authorizer.setCredential(new Credential.Forwarded(header.caller())));
         return authorizer;
     }
 
@@ -237,7 +237,8 @@ public final class AccessControl {
                 rights.first().version() != authorizedVersion || sync.isTooStale() != wasTooStale;
         authorizedVersion = rights.first().version();
         areUsersOn = rights.first().isEnabled();
-        if (isChanged) limiter.ifPresent(its -> its.retain(rights.first().users()::containsKey));
+        if (isChanged)
+            limiter.ifPresent(limiter -> limiter.retain(rights.first().users()::containsKey));
         if (isChanged) warnIfOpen();
         oidc.ifPresent(OidcTokens::tick);
         if (oidc.isPresent() && ticks % TICKS_PER_MINUTE == 0)
@@ -302,9 +303,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with the metadata group, which holds the users. The node must know
-     * the group's leader, and must have applied the log up to the commit index that it saw when
-     * this method last returned true.
+     * Whether this node keeps up with group 1, which holds the users. The node must know the
+     * group's leader, and must have applied the log up to the commit index that it saw when this
+     * method last returned true.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

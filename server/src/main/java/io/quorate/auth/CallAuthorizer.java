@@ -215,7 +215,8 @@ public final class CallAuthorizer {
     private Optional<Caller> limitedCaller() {
         if (port == Port.PEERS || !isIdentified) return Optional.empty();
         Predicate<Privileges> isRoot = user -> user.has(Right.ROOT);
-        return permit.caller().filter(its -> accounts().authorize(its, isRoot) != Access.ALLOWED);
+        return permit.caller()
+                .filter(caller -> accounts().authorize(caller, isRoot) != Access.ALLOWED);
     }
 
     private Accounts accounts() {
@@ -260,7 +261,7 @@ public final class CallAuthorizer {
                             : ofUser(RequiredPermissions::isSignedIn);
             case ACCESS_SIGNED_IN -> ofUser(RequiredPermissions::isSignedIn);
             case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
-                    request.map(its -> ofRequest(its, permissions))
+                    request.map(present -> ofRequest(present, permissions))
                             .orElseGet(() -> ofUser(RequiredPermissions::isSignedIn));
             case ACCESS_IN_GROUP ->
                     ofUser(
@@ -374,7 +375,7 @@ public final class CallAuthorizer {
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator.caller(credential);
-        if (node.requiresUsers()) caller = caller.filter(its -> !its.isAnonymous());
+        if (node.requiresUsers()) caller = caller.filter(eachCaller -> !eachCaller.isAnonymous());
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
         permit.setCaller(caller);

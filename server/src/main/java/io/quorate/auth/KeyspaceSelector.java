@@ -61,7 +61,8 @@ public final class KeyspaceSelector {
     private Optional<SelectedKeyspace> find(Optional<String> named) {
         KnownRights known = node.rights();
         return named.isPresent()
-                ? known.select(named.get()).filter(its -> access(its.id()) == Access.ALLOWED)
+                ? known.select(named.get())
+                        .filter(keyspace -> access(keyspace.id()) == Access.ALLOWED)
                 : user().filter(User::hasHome).flatMap(user -> known.select(user.home()));
     }
 

@@ -38,11 +38,14 @@ public final class KnownRights {
 
         static Index of(Directory directory) {
             var index = new Index(directory, new HashMap<>(), new HashMap<>());
-            for (KeyspaceLocation its : directory.locations()) {
-                Keyspace listed = its.keyspace();
+            for (KeyspaceLocation location : directory.locations()) {
+                Keyspace listed = location.keyspace();
                 var keyspace =
                         new SelectedKeyspace(
-                                listed.id(), listed.name(), its.group(), its.ring().isPresent());
+                                listed.id(),
+                                listed.name(),
+                                location.group(),
+                                location.ring().isPresent());
                 index.byName.putIfAbsent(listed.name(), keyspace);
                 index.byId.putIfAbsent(listed.id(), keyspace);
             }
@@ -55,7 +58,7 @@ public final class KnownRights {
     private final Map<GroupId, KeyValueMachine> otherGroups = new HashMap<>();
     private final Supplier<Directory> directory;
 
-    /** The metadata group's state. It has its own field to save a dozen map lookups per call. */
+    /** Group 1's state. It has its own field to save a dozen map lookups per call. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     private Optional<NodeReports> reports = Optional.empty();
@@ -80,7 +83,7 @@ public final class KnownRights {
         else otherGroups.remove(group);
     }
 
-    /** The metadata group's users and roles. Only this copy has password and API key hashes. */
+    /** Group 1's users and roles. Only this copy has password and API key hashes. */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
     }
@@ -134,19 +137,19 @@ public final class KnownRights {
                 : otherGroups.containsKey(group) || directory.get().replicasOf(group).isPresent();
     }
 
-    /** Whether the metadata group, as applied on this node, has a keyspace with this name. */
+    /** Whether group 1, as applied on this node, has a keyspace with this name. */
     public boolean hasKeyspace(String name) {
         return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
     }
 
     /**
-     * Looks up a keyspace's id by name: first in the given group, then in the metadata group (group
-     * 1), which lists all keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
+     * Looks up a keyspace's id by name: first in the given group, then in group 1, which lists all
+     * keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
      */
     int keyspace(GroupId group, String name) {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
         Optional<Keyspace> own = group.isFirst() ? Optional.empty() : keyspaceOf(group);
-        return own.filter(its -> its.name().equals(name))
+        return own.filter(keyspace -> keyspace.name().equals(name))
                 .or(() -> first.flatMap(state -> state.keyspaces().named(name)))
                 .map(Keyspace::id)
                 .orElse(NO_KEYSPACE);
@@ -179,7 +182,10 @@ public final class KnownRights {
             Function<KeyspaceTable, Optional<Keyspace>> lookUp) {
         return first.flatMap(state -> lookUp.apply(state.keyspaces()))
                 .filter(this::isInFirstGroup)
-                .map(its -> new SelectedKeyspace(its.id(), its.name(), GroupId.FIRST, false));
+                .map(
+                        keyspace ->
+                                new SelectedKeyspace(
+                                        keyspace.id(), keyspace.name(), GroupId.FIRST, false));
     }
 
     private boolean isInFirstGroup(Keyspace listed) {
@@ -194,12 +200,16 @@ public final class KnownRights {
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()
                 || !group.isFirst()
-                || user.seesAny(id -> select(id).filter(its -> its.group().isFirst()).isPresent());
+                || user.seesAny(
+                        id ->
+                                select(id)
+                                        .filter(keyspace -> keyspace.group().isFirst())
+                                        .isPresent());
     }
 
     /** Whether a keyspace that a user owns has this group to itself. */
     boolean ownsGroup(Privileges user, GroupId group) {
-        return keyspaceOf(group).filter(its -> user.owns(its.id())).isPresent();
+        return keyspaceOf(group).filter(keyspace -> user.owns(keyspace.id())).isPresent();
     }
 
     /** Whether a user may learn that a group or ring exists. */

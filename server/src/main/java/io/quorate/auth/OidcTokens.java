@@ -62,7 +62,7 @@ final class OidcTokens {
     private final LongSupplier nanos;
     private final CryptoWorker verifying;
     private final CryptoWorker fetching;
-    private final Throttle throttle;
+    private final AttemptLimiter throttle;
     private final RecentlyUsed<Bytes, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
 
     /** When tokens were last refused, by their hashes. */
@@ -85,7 +85,7 @@ final class OidcTokens {
         this.nanos = nanos;
         this.verifying = new CryptoWorker("oidc-tokens", WAITING_MAX, loop);
         this.fetching = new CryptoWorker("oidc-keys", 1, loop);
-        this.throttle = Throttle.ofSignIns(nanos);
+        this.throttle = AttemptLimiter.ofSignIns(nanos);
         this.fetchedNanos = nanos.getAsLong() - REFRESH.toNanos();
         this.loggedNanos = fetchedNanos;
     }
@@ -93,7 +93,7 @@ final class OidcTokens {
     /** A token's cached credential, if it was verified by a key that the provider still has. */
     Optional<Credential> verified(String token) {
         return verified.get(Secrets.hashApiKey(token))
-                .filter(its -> its instanceof Credential.Jwt jwt && hasKeyOf(jwt));
+                .filter(credential -> credential instanceof Credential.Jwt jwt && hasKeyOf(jwt));
     }
 
     boolean hasExpired(Credential.Jwt jwt) {
@@ -145,7 +145,7 @@ final class OidcTokens {
                         ByteBuffer.wrap(hash.toArray()).getLong(), valid.name(), valid.roles());
         var jwt = new Credential.Jwt(caller, valid.expires().toEpochMilli(), valid.keyThumbprint());
         verified.put(Secrets.hashApiKey(pending.token()), jwt);
-        waiters.remove(pending.token()).forEach(its -> its.then().accept(jwt));
+        waiters.remove(pending.token()).forEach(waiter -> waiter.then().accept(jwt));
     }
 
     private Optional<Long> refusedNanos(String token) {
@@ -164,11 +164,12 @@ final class OidcTokens {
             loggedNanos = nanos.getAsLong();
             LOG.info("refused a token from {}: {}", pending.address(), why);
         }
-        waiters.remove(pending.token()).forEach(its -> its.then().accept(new Credential.Invalid()));
+        waiters.remove(pending.token())
+                .forEach(waiter -> waiter.then().accept(new Credential.Invalid()));
     }
 
     private void fail(Pending pending, StatusRuntimeException why) {
-        waiters.remove(pending.token()).forEach(its -> its.refused().accept(why));
+        waiters.remove(pending.token()).forEach(waiter -> waiter.refused().accept(why));
     }
 
     /** While the provider fails, a token does not wait: its client may try another member. */
@@ -229,7 +230,10 @@ final class OidcTokens {
             waiting.forEach(this::failWithoutKey);
         } else {
             for (Pending pending : waiting)
-                verify(pending, its -> rejectAsForged(its, "the provider does not have its key"));
+                verify(
+                        pending,
+                        eachPending ->
+                                rejectAsForged(eachPending, "the provider does not have its key"));
         }
     }
 

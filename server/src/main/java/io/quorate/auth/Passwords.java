@@ -33,7 +33,7 @@ public final class Passwords {
 
     private final int rounds;
     private final CryptoWorker worker;
-    private final Throttle throttle;
+    private final AttemptLimiter throttle;
 
     /**
      * Caches verified passwords, to skip the slow hash. Maps a stored password hash to an HMAC of
@@ -56,7 +56,7 @@ public final class Passwords {
     Passwords(Executor loop, LongSupplier clock, int rounds) {
         this.rounds = rounds;
         this.worker = new CryptoWorker("passwords", WAITING_MAX, loop);
-        this.throttle = Throttle.ofSignIns(clock);
+        this.throttle = AttemptLimiter.ofSignIns(clock);
     }
 
     /** Hashes a new password. An empty password gives an empty hash. */
@@ -105,7 +105,7 @@ public final class Passwords {
 
     private void begin(
             Guess guess, Consumer<StatusRuntimeException> refused, Consumer<Boolean> then) {
-        String network = Throttle.network(guess.address);
+        String network = AttemptLimiter.network(guess.address);
         if (waiting.getOrDefault(network, 0) >= WAITING_PER_ADDRESS_MAX) {
             throttle.charge(guess.address);
             refused.accept(
@@ -136,7 +136,7 @@ public final class Passwords {
     /** Ends the check of a password, and returns the callbacks that wait for its result. */
     private List<Consumer<Boolean>> end(Guess guess) {
         waiting.compute(
-                Throttle.network(guess.address), (_, count) -> count == 1 ? null : count - 1);
+                AttemptLimiter.network(guess.address), (_, count) -> count == 1 ? null : count - 1);
         return checks.remove(guess.hmac);
     }
 

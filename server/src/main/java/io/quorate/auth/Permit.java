@@ -141,7 +141,7 @@ public final class Permit {
 
     /**
      * Authorizes a read. The users and roles come from {@code state} or from this node's replica of
-     * the metadata group, whichever is newer.
+     * group 1, whichever is newer.
      */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);

@@ -187,9 +187,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     private boolean mayRun(int keyspace, Txn txn) {
-        for (Compare its : txn.getComparesList()) {
-            if (!rightsOn(keyspace, its.hasRange(), its.getKey(), its.getRange()).test(Right.READ))
-                return false;
+        for (Compare compare : txn.getComparesList()) {
+            if (!rightsOn(keyspace, compare.hasRange(), compare.getKey(), compare.getRange())
+                    .test(Right.READ)) return false;
         }
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                 .allMatch(operation -> mayRun(keyspace, operation));

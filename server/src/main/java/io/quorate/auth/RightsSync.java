@@ -72,8 +72,7 @@ public final class RightsSync {
     }
 
     /**
-     * Catches up with the metadata group, which stores users and roles, and then calls the
-     * listener.
+     * Catches up with group 1, which stores users and roles, and then calls the listener.
      *
      * @param bytes the size of the request that the listener keeps in memory while it waits
      */

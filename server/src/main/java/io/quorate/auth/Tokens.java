@@ -78,7 +78,7 @@ public final class Tokens {
     private final long clusterId;
     private final InstantSource clock;
     private final CryptoWorker worker;
-    private final Throttle throttle;
+    private final AttemptLimiter throttle;
     private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
 
     /** The calls that wait for each token to be verified. Thousands may share one token. */
@@ -91,7 +91,7 @@ public final class Tokens {
         this.clusterId = clusterId;
         this.clock = clock;
         this.worker = new CryptoWorker("tokens", WAITING_MAX, loop);
-        this.throttle = Throttle.ofSignIns(nanos);
+        this.throttle = AttemptLimiter.ofSignIns(nanos);
     }
 
     /** The public key that verifies this process's tokens; empty until a token is signed. */
@@ -195,12 +195,15 @@ public final class Tokens {
         if (waiters.size() > 1) return;
         worker.run(
                 () -> Secrets.jdk(() -> isGenuine(token)),
-                why -> verifying.remove(token.text()).forEach(its -> its.refused().accept(why)),
+                why ->
+                        verifying
+                                .remove(token.text())
+                                .forEach(waiter -> waiter.refused().accept(why)),
                 isGenuine -> {
                     if (isGenuine) verified.put(token.text(), token.claims());
                     else throttle.charge(address);
                     Credential found = isGenuine ? token.claims() : new Credential.Invalid();
-                    verifying.remove(token.text()).forEach(its -> its.then().accept(found));
+                    verifying.remove(token.text()).forEach(waiter -> waiter.then().accept(found));
                 });
     }
 

@@ -154,7 +154,8 @@ final class GroupHost {
                 unregisterRetired(next.of(node.config().id()));
             }
             purgeRetired();
-            var unused = heldByBackups.stream().filter(its -> !its.snapshots.isInUse()).toList();
+            var unused =
+                    heldByBackups.stream().filter(replica -> !replica.snapshots.isInUse()).toList();
             heldByBackups.removeAll(unused);
             closing.addAll(unused);
             if (!closeUnregistered(RETRY_DELAY, Flush.FIRST)
@@ -290,7 +291,9 @@ final class GroupHost {
     /** Divides the file descriptors anew among the remaining stores. */
     private void releaseDescriptors() {
         replicas.withoutDescriptors.retainAll(
-                roster().replicas().stream().map(its -> its.location().group()).toList());
+                roster().replicas().stream()
+                        .map(assignment -> assignment.location().group())
+                        .toList());
         divideDescriptors(openStores());
     }
 

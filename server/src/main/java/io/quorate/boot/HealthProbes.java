@@ -28,8 +28,8 @@ record HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
     }
 
     /**
-     * The probe {@code /readyz}. It passes if this node serves a linearizable read in the metadata
-     * group, has no hanging disk, and has caught up since it started.
+     * The probe {@code /readyz}. It passes if this node serves a linearizable read in group 1, has
+     * no hanging disk, and has caught up since it started.
      */
     CompletionStage<Result> readiness() {
         // Fail at once, because a read would block on the stalled disk.

@@ -3,8 +3,8 @@ package io.quorate.boot;
 import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.GroupSample;
-import io.quorate.api.grpc.JournalStats;
-import io.quorate.api.grpc.ServedGroup;
+import io.quorate.api.admin.JournalStats;
+import io.quorate.api.admin.ServedGroup;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.log.NodeEvents;
 import io.quorate.boot.storage.GroupStorage;
@@ -86,7 +86,7 @@ final class HostedGroup extends HostedReplica {
                         node.events(),
                         node.metrics(),
                         digests,
-                        node.servers()::setHasLeader);
+                        node.servers().api().health()::setHasLeader);
         StateWorker work = states.work();
         var journal = node.threads().journalPort();
         var outbox = node.network().standby().outbox(id);
@@ -162,12 +162,12 @@ final class HostedGroup extends HostedReplica {
                 .driver()
                 .register(id, served.self(), engine.view(), served.state(), replica);
         node.network().gate().register(served.watches());
-        node.servers().serve(served);
+        node.servers().api().serve(served);
     }
 
     @Override
     void unregister() {
-        node.servers().drop(id);
+        node.servers().api().drop(id);
         node.network().gate().unregister(served.watches());
         node.reconciler().unregister(id);
         node.loop().scheduler().unregister(id);

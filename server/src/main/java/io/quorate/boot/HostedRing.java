@@ -99,12 +99,12 @@ final class HostedRing extends HostedReplica {
     void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().rings().register(id, node.peers().of(id), replica);
-        node.servers().serve(served, snapshots);
+        node.servers().api().serve(served, snapshots);
     }
 
     @Override
     void unregister() {
-        node.servers().drop(id);
+        node.servers().api().drop(id);
         node.loop().scheduler().unregister(id);
         node.reconciler().rings().unregister(id);
         node.peers().removeGroup(id);

@@ -3,7 +3,7 @@ package io.quorate.boot;
 import io.quorate.adapter.file.JournalListener;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
-import io.quorate.api.grpc.JournalStats;
+import io.quorate.api.admin.JournalStats;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;

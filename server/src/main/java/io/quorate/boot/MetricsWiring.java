@@ -4,7 +4,7 @@ import io.quorate.adapter.metrics.CallsSample;
 import io.quorate.adapter.metrics.DiskSample;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.rocks.StoreListener;
-import io.quorate.api.grpc.JournalStats;
+import io.quorate.api.admin.JournalStats;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
 import io.quorate.call.memory.CallMemory;

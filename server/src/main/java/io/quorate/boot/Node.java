@@ -123,7 +123,7 @@ public final class Node implements AutoCloseable {
         }
         node.rootReset = rootReset;
         if (!node.first.isDormant)
-            rootReset.ifPresent(reset -> reset.start(node.network.servers().root()));
+            rootReset.ifPresent(reset -> reset.start(node.network.servers().api().root()));
         return node;
     }
 

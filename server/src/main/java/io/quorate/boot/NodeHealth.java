@@ -90,8 +90,8 @@ final class NodeHealth {
     }
 
     /**
-     * Marks the metadata group (group 1) as caught up after startup. Called once a linearizable
-     * read in that group has succeeded, which proves that this node's list of keyspaces is current.
+     * Marks group 1 as caught up after startup. Called once a linearizable read in that group has
+     * succeeded, which proves that this node's list of keyspaces is current.
      */
     void confirmFirstGroup() {
         if (!gate.isOpen()) updateGate(new TreeMap<>(Map.of(GroupId.FIRST, Progress.CAUGHT_UP)));
@@ -128,7 +128,7 @@ final class NodeHealth {
         return scheduler.fence().or(removal::fence);
     }
 
-    /** Whether this node can serve any keyspace stored outside group 1, the metadata group. */
+    /** Whether this node can serve any keyspace stored outside group 1. */
     boolean servesOtherKeyspace() {
         if (scheduler.isRefusing() || whyNotReady().isPresent()) return false;
         return reconciler.directory().locations().stream().anyMatch(this::canServe);

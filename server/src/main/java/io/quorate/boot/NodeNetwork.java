@@ -6,10 +6,10 @@ import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
+import io.quorate.api.admin.LocalGroups;
+import io.quorate.api.admin.NodeCondition;
+import io.quorate.api.admin.ServiceContext;
 import io.quorate.api.grpc.GrpcServers;
-import io.quorate.api.grpc.LocalGroups;
-import io.quorate.api.grpc.NodeCondition;
-import io.quorate.api.grpc.ServiceContext;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
 import io.quorate.auth.audit.AuditLog;
@@ -149,7 +149,7 @@ record NodeNetwork(
         servers.limitUsers(config.users().limits());
         audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
         MetricsWiring.watchUsers(metrics, access, audit);
-        metrics.watchMerges(servers::mergeKeysRead);
+        metrics.watchMerges(servers.api()::mergeKeysRead);
         return new NodeNetwork(
                 tls, gate, peers, reconciler, removal, standby, health, access, memory, servers);
     }

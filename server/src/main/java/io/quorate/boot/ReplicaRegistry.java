@@ -170,10 +170,10 @@ final class ReplicaRegistry {
         if (!(replicas.get(id) instanceof HostedGroup group)) return 0;
         KeyspaceTable table = group.served().state().keyspaces();
         double most = 0;
-        for (Keyspace its : table.all()) {
-            KeyspaceLimits limits = its.limits();
-            most = Math.max(most, part(its.usage().keys(), limits.keysMax()));
-            most = Math.max(most, part(its.usage().bytes(), limits.bytesMax()));
+        for (Keyspace keyspace : table.all()) {
+            KeyspaceLimits limits = keyspace.limits();
+            most = Math.max(most, part(keyspace.usage().keys(), limits.keysMax()));
+            most = Math.max(most, part(keyspace.usage().bytes(), limits.bytesMax()));
             most = Math.max(most, part(table.history().bytes(), limits.historyBytesMax()));
         }
         return most;
@@ -198,7 +198,9 @@ final class ReplicaRegistry {
                                 .thenComparingLong(this::liveBytes));
         first.directory()
                 .locations()
-                .forEach(its -> groups.merge(its.keyspace().id(), its.group(), larger));
+                .forEach(
+                        location ->
+                                groups.merge(location.keyspace().id(), location.group(), larger));
         List<KeyspaceSample> samples = new ArrayList<>();
         for (Keyspace listed : first.keyspaces().all()) {
             Optional<KeyspaceTable> table =
@@ -206,17 +208,19 @@ final class ReplicaRegistry {
                                     instanceof HostedGroup group
                             ? Optional.of(group.served().state().keyspaces())
                             : Optional.empty();
-            Optional<Keyspace> held = table.flatMap(its -> its.live(listed.id()));
-            long history = table.map(its -> its.history().bytes()).orElse(0L);
+            Optional<Keyspace> held =
+                    table.flatMap(keyspaceTable -> keyspaceTable.live(listed.id()));
+            long history = table.map(keyspaceTable -> keyspaceTable.history().bytes()).orElse(0L);
             var sample =
                     new KeyspaceSample(listed.name(), held, history, calls.calls(listed.name()));
             boolean standsOut =
                     sample.calls().isPresent()
                             || held.filter(
-                                            its ->
-                                                    its.limits().hasQuota()
-                                                            || its.limits().historyBytesMax() > 0
-                                                            || homes.contains(its.id()))
+                                            keyspace ->
+                                                    keyspace.limits().hasQuota()
+                                                            || keyspace.limits().historyBytesMax()
+                                                                    > 0
+                                                            || homes.contains(keyspace.id()))
                                     .isPresent();
             if (standsOut && samples.size() < Directory.CLUSTER_LOCATIONS_MAX) samples.add(sample);
         }

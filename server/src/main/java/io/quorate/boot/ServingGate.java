@@ -124,8 +124,8 @@ final class ServingGate {
     }
 
     /**
-     * If the other members have accepted this node's data directory, tells the local replica of the
-     * metadata group (group 1). A new cluster can then hold its first election at once.
+     * If the other members have accepted this node's data directory, tells the local replica of
+     * group 1. A new cluster can then hold its first election at once.
      */
     void announceAcceptance() {
         if (current instanceof DataDirStatus.Confirmed)

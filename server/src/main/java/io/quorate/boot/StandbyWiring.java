@@ -123,7 +123,7 @@ final class StandbyWiring implements StandbyHost {
         Optional<String> fence = driver.fence();
         if (fence.equals(loggedFence)) return;
         loggedFence = fence;
-        servers.setFenced(fence.isPresent());
+        servers.api().health().setFenced(fence.isPresent());
         if (fence.isPresent()) {
             LOG.warn("this node {}, and serves only eventual reads", fence.get());
             events.add(RecentEvents.Kind.ALARM, "this node " + fence.get());

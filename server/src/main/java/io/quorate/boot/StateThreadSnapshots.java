@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import io.quorate.api.grpc.SnapshotSource;
+import io.quorate.api.admin.SnapshotSource;
 import io.quorate.core.Bytes;
 import io.quorate.replica.storage.StateWorker;
 

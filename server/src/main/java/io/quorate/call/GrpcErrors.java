@@ -286,6 +286,11 @@ public record GrpcErrors(PeerDirectory directory, GroupId group) {
                         + NodeId.join(nodes));
     }
 
+    /** The error for a call that names a member to which this node cannot forward it. */
+    public static StatusRuntimeException memberUnreachable(NodeId self, NodeId member) {
+        return ApiError.MEMBER_UNREACHABLE.notDone(self + " cannot reach " + member);
+    }
+
     private LeaderHint hint(NodeId node) {
         return LeaderHint.newBuilder()
                 .setNode(node.name())

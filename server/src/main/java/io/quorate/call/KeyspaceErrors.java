@@ -10,7 +10,7 @@ public final class KeyspaceErrors {
 
     private KeyspaceErrors() {}
 
-    /** The error that redirects a request from the metadata group to its keyspace's own group. */
+    /** The error that redirects a request from group 1 to its keyspace's own group. */
     public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder());
     }
@@ -38,7 +38,7 @@ public final class KeyspaceErrors {
         route.setKeyspace(name).setGroup(group.value()).setQuorum(home.ring().isPresent());
         home.partition()
                 .map(WireKeys::partitioner)
-                .ifPresent(its -> route.setPartitioning(its.toWire()));
+                .ifPresent(partitioner -> route.setPartitioning(partitioner.toWire()));
         String where = "keyspace '" + name + "' lives in group " + group.value();
         return ApiError.UNSUPPORTED.exception(
                 where + ": use a client that knows groups, or " + sendGroup(group),
@@ -88,7 +88,10 @@ public final class KeyspaceErrors {
 
     public static StatusRuntimeException lost(KeyspaceLocation home) {
         String name = home.keyspace().name();
-        String part = home.partition().map(its -> "partition " + its.index() + " of ").orElse("");
+        String part =
+                home.partition()
+                        .map(partition -> "partition " + partition.index() + " of ")
+                        .orElse("");
         return ApiError.KEYSPACE_LOST.notDone(
                 part
                         + "keyspace '"

@@ -62,7 +62,7 @@ public record ResponseHeaders(
     /** Decodes a session token for this group. Throws a gRPC error if it is invalid. */
     public SessionTokenState token(RequestContext context) {
         return SessionTokenState.read(context.getSessionToken(), clusterId, group)
-                .without(its -> directory.get().hasEnded(its));
+                .without(group -> directory.get().hasEnded(group));
     }
 
     /** The highest group number that this node knows of. */
@@ -140,9 +140,9 @@ public record ResponseHeaders(
      * The header for one group's part of a cross-group transaction. It has no term, because only
      * that group's leader is sure to know the term.
      */
-    public ResponseHeader ofPart(GroupId its, Floor met) {
+    public ResponseHeader ofPart(GroupId group, Floor met) {
         return ofEpoch(met.epoch())
-                .setGroup(onWire(its))
+                .setGroup(onWire(group))
                 .setRevision(met.revision())
                 .setLevel(ConsistencyLevel.LINEARIZABLE)
                 .build();

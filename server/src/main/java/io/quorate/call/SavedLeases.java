@@ -57,7 +57,7 @@ public final class SavedLeases {
                 accounts,
                 user ->
                         accounts.privileges(user.caller())
-                                .filter(its -> !user.hasHome() || its.owns(keyspace))
+                                .filter(privileges -> !user.hasHome() || privileges.owns(keyspace))
                                 .filter(isKnown)
                                 .isPresent());
     }

@@ -176,10 +176,10 @@ public final class SessionTokenState {
                 number -> number < 1 || number == last || !hasEnded.test(new GroupId(number));
         var kept = floors.toBuilder().clearGroups().clearRings();
         floors.getGroupsList().stream()
-                .filter(its -> stays.test(its.getGroup()))
+                .filter(floor -> stays.test(floor.getGroup()))
                 .forEach(kept::addGroups);
         floors.getRingsList().stream()
-                .filter(its -> stays.test(its.getGroup()))
+                .filter(floor -> stays.test(floor.getGroup()))
                 .forEach(kept::addRings);
         return new SessionTokenState(kept.build(), groupId);
     }
@@ -310,7 +310,7 @@ public final class SessionTokenState {
         SessionFloors floors = floors();
         if (shownEpoch < epoch) return sealed(floors);
         var groups = new TreeMap<Integer, GroupFloor.Builder>();
-        floors.getGroupsList().forEach(its -> groups.put(its.getGroup(), its.toBuilder()));
+        floors.getGroupsList().forEach(floor -> groups.put(floor.getGroup(), floor.toBuilder()));
         revisions.forEach(
                 (group, revision) -> {
                     GroupFloor.Builder floor =

@@ -85,13 +85,13 @@ public final class WireKeys {
     public static io.quorate.v1.Keyspace.Builder sum(List<io.quorate.v1.Keyspace> partitions) {
         var all = partitions.getFirst().toBuilder();
         var limits = all.getLimitsBuilder();
-        for (var its : partitions.subList(1, partitions.size())) {
-            all.setKeys(all.getKeys() + its.getKeys())
-                    .setBytes(all.getBytes() + its.getBytes())
-                    .setHistoryBytes(all.getHistoryBytes() + its.getHistoryBytes())
-                    .setSizeUnknown(all.getSizeUnknown() || its.getSizeUnknown())
-                    .setLost(all.getLost() || its.getLost());
-            var own = its.getLimits();
+        for (var keyspace : partitions.subList(1, partitions.size())) {
+            all.setKeys(all.getKeys() + keyspace.getKeys())
+                    .setBytes(all.getBytes() + keyspace.getBytes())
+                    .setHistoryBytes(all.getHistoryBytes() + keyspace.getHistoryBytes())
+                    .setSizeUnknown(all.getSizeUnknown() || keyspace.getSizeUnknown())
+                    .setLost(all.getLost() || keyspace.getLost());
+            var own = keyspace.getLimits();
             limits.setKeysMax(sumOfLimits(limits.getKeysMax(), own.getKeysMax()))
                     .setBytesMax(sumOfLimits(limits.getBytesMax(), own.getBytesMax()))
                     .setHistoryBytesMax(

@@ -184,8 +184,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Whether this peer may be a member of any group besides group 1, the metadata group. Also true
-     * while some such group's members are still unknown.
+     * Whether this peer may be a member of any group besides group 1. Also true while some such
+     * group's members are still unknown.
      */
     private boolean isInOtherGroup(NodeId node) {
         return otherGroups.values().stream()

@@ -15,8 +15,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.api.forward.Forwarder;
 import io.quorate.api.forward.ForwardingChannels;
-import io.quorate.api.forward.ReplicaForwarder;
 import io.quorate.api.group.FakeReplica;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.AccessControl.Port;
@@ -147,7 +147,7 @@ final class RoutedNode implements AutoCloseable {
                 @Override
                 public void onMessage(Q request) {
                     var trailers = new Metadata();
-                    trailers.put(ReplicaForwarder.ANSWERED, "");
+                    trailers.put(Forwarder.ANSWERED, "");
                     call.close(Status.ABORTED.withDescription(place.apply(headers)), trailers);
                 }
             };
@@ -180,16 +180,18 @@ final class RoutedNode implements AutoCloseable {
 
     /** Gives n2 a replica of a group. A replica that is still being copied takes no calls. */
     void host(int group, boolean takesCalls) {
-        TestDispatcher.host(
-                dispatcher,
-                channels,
-                new GroupId(group),
-                services(_ -> "n2 group " + group),
-                () ->
-                        Optional.ofNullable(leaders.get(group))
-                                .map(NodeId::new)
-                                .flatMap(members::find),
-                () -> takesCalls);
+        dispatcher
+                .router()
+                .add(
+                        new GroupId(group),
+                        new GroupCalls(
+                                services(_ -> "n2 group " + group),
+                                () ->
+                                        Optional.ofNullable(leaders.get(group))
+                                                .map(NodeId::new)
+                                                .flatMap(members::find),
+                                () -> takesCalls,
+                                () -> {}));
     }
 
     /** Makes another member the leader of a group, as n2's replica and the member's report say. */
@@ -213,7 +215,7 @@ final class RoutedNode implements AutoCloseable {
     }
 
     void stop() {
-        loop.run(dispatcher.router()::stop);
+        loop.run(dispatcher::stop);
     }
 
     /**
@@ -243,7 +245,7 @@ final class RoutedNode implements AutoCloseable {
         loop.run(() -> call.start(dispatcher.handler(port, method), headers, List.of(request)));
         StatusRuntimeException end = ends.poll(30, TimeUnit.SECONDS);
         assertNotNull(end, "no answer within 30 s");
-        if (end.getTrailers().containsKey(ReplicaForwarder.ANSWERED))
+        if (end.getTrailers().containsKey(Forwarder.ANSWERED))
             return end.getStatus().getDescription();
         ErrorDetail detail = GrpcErrors.detailOf(end);
         return (detail.getReason() + " " + detail.getLeader().getNode()).strip();

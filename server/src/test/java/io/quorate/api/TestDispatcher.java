@@ -11,11 +11,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.adapter.tls.PlainPorts;
+import io.quorate.api.forward.Forwarder;
 import io.quorate.api.forward.ForwardingChannels;
-import io.quorate.api.forward.LeaderForwarder;
-import io.quorate.api.forward.MemberForwarder;
-import io.quorate.api.forward.ReplicaForwarder;
-import io.quorate.api.partition.PartitionRouter;
+import io.quorate.api.partition.PartitionSplitter;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.call.GrpcErrors;
@@ -23,9 +21,9 @@ import io.quorate.call.SilentCallListener;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
+import io.quorate.peer.PeerDirectory;
 import io.quorate.peer.TestPeers;
 import io.quorate.replica.placement.NodeReports;
 
@@ -34,7 +32,6 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -77,7 +74,11 @@ public final class TestDispatcher {
         var channels =
                 new ForwardingChannels(loop, 1, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
         Dispatcher dispatcher = of(checks, access, loop, channels, Cluster.ALONE);
-        host(dispatcher, channels, GroupId.FIRST, services, Optional::empty, () -> true);
+        dispatcher
+                .router()
+                .add(
+                        GroupId.FIRST,
+                        new GroupCalls(services, Optional::empty, () -> true, () -> {}));
         return dispatcher;
     }
 
@@ -103,46 +104,24 @@ public final class TestDispatcher {
             EventLoop loop,
             ForwardingChannels channels,
             Cluster cluster) {
-        // WIRING
+        PeerDirectory peers = TestPeers.directory();
+        var forwarder = new Forwarder(channels, peers, SELF);
         var router =
                 new Router(
                         cluster.directory,
+                        cluster.members,
                         access.rights(),
-                        TestPeers.directory(),
-                        new MemberForwarder(channels, SELF, cluster.members),
-                        new ReplicaForwarder(
-                                channels,
+                        peers,
+                        new ReplicaLocator(
+                                SELF,
                                 cluster.reports,
                                 node -> cluster.members.get().find(node),
                                 cluster.isInOtherSite,
-                                SELF,
                                 () -> Zones.NONE),
+                        new PartitionSplitter(
+                                cluster.directory, loop, forwarder, 1, SELF, new GrpcErrors(peers)),
                         List.of());
-        var partitions =
-                new PartitionRouter(
-                        cluster.directory,
-                        new InnerCalls(loop, router),
-                        1,
-                        SELF,
-                        new GrpcErrors(TestPeers.directory()));
-        return new Dispatcher(checks, access, router, partitions);
-    }
-
-    public static void host(
-            Dispatcher dispatcher,
-            ForwardingChannels channels,
-            GroupId group,
-            List<ServerServiceDefinition> services,
-            Supplier<Optional<Member>> otherLeader,
-            BooleanSupplier serves) {
-        var forwarder =
-                new LeaderForwarder(
-                        channels, otherLeader, new GrpcErrors(TestPeers.directory(), group));
-        dispatcher
-                .router()
-                .add(
-                        group,
-                        new GroupCalls(services, Optional.of(forwarder), serves, forwarder::stop));
+        return new Dispatcher(checks, access, router, forwarder);
     }
 
     /** Starts a call through a dispatcher, which hands it to this handler if it accepts it. */

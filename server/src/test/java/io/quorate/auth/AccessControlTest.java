@@ -651,9 +651,11 @@ final class AccessControlTest {
         for (int i = 0; i < 100; i++)
             answers.add(signIn(passwords, "root", "guess " + i, "2001:db8:0:0:0:0:0:" + i));
 
-        assertEquals(Throttle.ATTEMPTS_AT_ONCE, answers.indexOf(Status.Code.RESOURCE_EXHAUSTED));
         assertEquals(
-                Throttle.ATTEMPTS_AT_ONCE - 1, answers.lastIndexOf(Status.Code.UNAUTHENTICATED));
+                AttemptLimiter.ATTEMPTS_AT_ONCE, answers.indexOf(Status.Code.RESOURCE_EXHAUSTED));
+        assertEquals(
+                AttemptLimiter.ATTEMPTS_AT_ONCE - 1,
+                answers.lastIndexOf(Status.Code.UNAUTHENTICATED));
         assertEquals(Status.Code.OK, signIn(passwords, "root", "right", AFAR));
         assertEquals(
                 Status.Code.RESOURCE_EXHAUSTED,

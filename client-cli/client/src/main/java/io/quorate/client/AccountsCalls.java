@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Sends the requests that read or change users and roles. The metadata group serves them all. */
+/** Sends the requests that read or change users and roles. Group 1 serves them all. */
 record AccountsCalls(KvClient client) {
 
     AccountsCalls {

@@ -18,8 +18,8 @@ import io.quorate.client.internal.call.MemberRequest;
 import io.quorate.client.internal.call.PipelineStreams;
 import io.quorate.client.internal.call.Registration;
 import io.quorate.client.internal.call.ResponseHandler;
+import io.quorate.client.internal.route.CallInGroup;
 import io.quorate.client.internal.route.CallKeys;
-import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.client.internal.route.GroupRegistrations;
 import io.quorate.client.internal.route.PipelineOrder;
 import io.quorate.client.internal.route.RoutedCall;
@@ -93,7 +93,7 @@ record CallFactory(
     LoopTask delete(Keys keys, Completion<? super DeleteResult> completion) {
         DeleteRequest request = Requests.delete(options.context(), keys);
         var decoder = decoder(KvGrpc.getDeleteMethod(), Wire::delete, completion);
-        Function<GroupLeg, LoopTask> inRing =
+        Function<CallInGroup, LoopTask> inRing =
                 leg -> new RingDelete(leg, request, options, decoder.completion);
         return keyCall(CallKind.WRITE, KvMethod.DELETE, request, decoder, inRing);
     }
@@ -104,7 +104,7 @@ record CallFactory(
                     Reason.UNSUPPORTED, "counters and sets take no exactly-once writes");
         UpdateRequest request = Requests.update(key, update);
         var decoder = decoder(KvGrpc.getUpdateMethod(), QuorumWire::update, completion);
-        Function<GroupLeg, LoopTask> maker =
+        Function<CallInGroup, LoopTask> maker =
                 leg ->
                         new RingCall<>(
                                 leg, CallKind.WRITE, KvMethod.UPDATE, request, options, decoder);
@@ -152,13 +152,13 @@ record CallFactory(
     }
 
     RoutedCall<RangeCall> pages(RangeRequest request, RangeCall.Sink sink) {
-        Function<GroupLeg, RangeCall> maker =
+        Function<CallInGroup, RangeCall> maker =
                 leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink);
         Consumer<Failure> failed = why -> sink.failed(KvException.of(why));
         return lookedUp(RoutingMode.GUESSED, keysOf(request), Optional.empty(), maker, failed);
     }
 
-    private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
+    private RangeRequest fitted(RangeRequest request, CallInGroup leg) {
         if (!leg.group().isRing()) return request;
         var asked = options.withoutContexts().inRing(leg.deadlineNanos());
         return request.toBuilder().setContext(asked).build();
@@ -171,7 +171,7 @@ record CallFactory(
             Function<R, T> reader,
             Completion<? super T> completion) {
         ResponseDecoder<R, T> decoder = decoder(verb.method(), reader, completion);
-        Function<GroupLeg, LoopTask> inRing =
+        Function<CallInGroup, LoopTask> inRing =
                 leg -> new RingCall<>(leg, kind, verb, request, options, decoder);
         return keyCall(kind, verb, request, decoder, inRing);
     }
@@ -186,7 +186,7 @@ record CallFactory(
             KvMethod<Q, R> verb,
             Q request,
             ResponseHandler<R> handler,
-            Function<GroupLeg, LoopTask> inRing) {
+            Function<CallInGroup, LoopTask> inRing) {
         // The calls of a pipeline with a fixed group share one stream, which keeps their order.
         Optional<PipelineOrder.Operation<R>> ordered =
                 order.isPresent() && options.group().isEmpty()
@@ -194,7 +194,7 @@ record CallFactory(
                         : Optional.empty();
         ResponseHandler<R> caller = ordered.isPresent() ? ordered.get() : handler;
         boolean isNumbered = kind == CallKind.WRITE && registrations.isPresent();
-        Function<GroupLeg, LoopTask> maker =
+        Function<CallInGroup, LoopTask> maker =
                 leg -> {
                     if (leg.spread().isPresent())
                         return acrossPartitions(leg, kind, verb, request, caller);
@@ -222,12 +222,12 @@ record CallFactory(
      * pipeline.
      */
     private <Q extends MessageLite, R> LoopTask acrossPartitions(
-            GroupLeg leg,
+            CallInGroup leg,
             CallKind kind,
             KvMethod<Q, R> verb,
             Q request,
             ResponseHandler<R> caller) {
-        GroupLeg.Spread spread = leg.spread().orElseThrow();
+        CallInGroup.Spread spread = leg.spread().orElseThrow();
         if (request instanceof TxnRequest)
             throw KvException.notDone(
                     Reason.UNSUPPORTED, spread.partitioner().whyNoTxn(spread.partitions()));
@@ -256,7 +256,7 @@ record CallFactory(
     }
 
     private <Q extends MessageLite, R> LoopTask numbered(
-            GroupLeg leg, KvMethod<Q, R> verb, Q request, ResponseHandler<R> caller) {
+            CallInGroup leg, KvMethod<Q, R> verb, Q request, ResponseHandler<R> caller) {
         var numbered = leg.registration().orElseThrow().next(options.context(), leg.ending(caller));
         try {
             Q withNumber = verb.withContext().apply(request, numbered.context());
@@ -268,7 +268,7 @@ record CallFactory(
     }
 
     private <Q extends MessageLite, R> LoopTask inGroup(
-            GroupLeg leg,
+            CallInGroup leg,
             CallKind kind,
             KvMethod<Q, R> verb,
             Q request,
@@ -317,7 +317,7 @@ record CallFactory(
                 core,
                 end -> {
                     ResponseHandler<R> caller = decoder(method, reader, end);
-                    Function<GroupLeg, LoopTask> maker =
+                    Function<CallInGroup, LoopTask> maker =
                             leg ->
                                     new AddressRequest<>(
                                                     leg.group(),
@@ -340,7 +340,7 @@ record CallFactory(
     private <Q extends MessageLite, R> LoopTask toMember(
             String address, MethodDescriptor<Q, R> method, Q request, ResponseHandler<R> caller) {
         String id = options.member();
-        Function<GroupLeg, LoopTask> maker =
+        Function<CallInGroup, LoopTask> maker =
                 leg -> {
                     long deadline = leg.deadlineNanos();
                     return new MemberRequest<>(
@@ -369,7 +369,7 @@ record CallFactory(
                 core,
                 end -> {
                     ResponseHandler<R> caller = decoder(method, reader, end);
-                    Function<GroupLeg, LoopTask> maker =
+                    Function<CallInGroup, LoopTask> maker =
                             leg -> leg.call(kind, method, request, leg.ending(caller));
                     CallKeys keys =
                             mode == RoutingMode.BY_DIRECTORY ? CallKeys.ANY : keysOf(request);
@@ -383,7 +383,7 @@ record CallFactory(
         core.loop.execute(core::markUsed);
         var future = new CallFutures.CallFuture<T>();
         ResponseHandler<R> caller = decoder(method, reader, future);
-        Function<GroupLeg, LoopTask> maker =
+        Function<CallInGroup, LoopTask> maker =
                 leg -> leg.call(CallKind.WRITE_ONCE, method, request, caller).asBackground();
         future.begin(
                 core, routed(RoutingMode.KNOWN, keysOf(request), Optional.empty(), maker, caller));
@@ -400,7 +400,8 @@ record CallFactory(
 
     private LoopTask reach(
             RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> caller) {
-        Function<GroupLeg, LoopTask> maker = leg -> new Reached<>(leg.group().number, caller);
+        Function<CallInGroup, LoopTask> maker =
+                leg -> new RoutingResult<>(leg.group().number, caller);
         CallKeys keys = with.isPresent() ? CallKeys.ANY : ownPartition();
         return lookedUp(mode, keys, with, maker, why -> caller.failed(KvException.of(why)));
     }
@@ -414,17 +415,19 @@ record CallFactory(
                                 RoutingMode.KNOWN,
                                 CallKeys.ANY,
                                 Optional.empty(),
-                                leg -> new Reached<>(leg.spread().map(CallFactory::layout), end),
+                                leg ->
+                                        new RoutingResult<>(
+                                                leg.spread().map(CallFactory::layout), end),
                                 why -> end.failed(KvException.of(why))));
     }
 
-    private static Partitioning layout(GroupLeg.Spread spread) {
+    private static Partitioning layout(CallInGroup.Spread spread) {
         Partitioner partitioner = spread.partitioner();
         return new Partitioning(spread.firstGroup(), partitioner.count(), partitioner.depth());
     }
 
     /** A call that sends nothing, and only reports what its routing has found. */
-    private record Reached<T>(T found, Completion<T> caller) implements LoopTask {
+    private record RoutingResult<T>(T found, Completion<T> caller) implements LoopTask {
 
         @Override
         public void run() {
@@ -445,14 +448,14 @@ record CallFactory(
 
     /**
      * Creates a call to the keyspace's group. Normally the event loop first looks up the group
-     * ({@link #lookedUp}). The call is sent without a lookup if the options name the metadata
-     * group, unless this is an exactly-once client that has not yet registered with that group.
+     * ({@link #lookedUp}). The call is sent without a lookup if the options name group 1, unless
+     * this is an exactly-once client that has not yet registered with that group.
      */
     LoopTask routed(
             RoutingMode mode,
             CallKeys keys,
             Optional<GroupRegistrations> with,
-            Function<GroupLeg, LoopTask> maker,
+            Function<CallInGroup, LoopTask> maker,
             ResponseHandler<?> caller) {
         boolean isDirect =
                 options.group().orElse(0) == Groups.FIRST
@@ -462,7 +465,7 @@ record CallFactory(
         Optional<Registration> registration = with.flatMap(GroupRegistrations::inFirst);
         try {
             return maker.apply(
-                    new GroupLeg(core.routes.first, registration, deadline, Optional.empty()));
+                    new CallInGroup(core.routes.first, registration, deadline, Optional.empty()));
         } catch (NotSentException notSent) {
             throw KvException.of(notSent.failure);
         }
@@ -476,10 +479,10 @@ record CallFactory(
             RoutingMode mode,
             CallKeys keys,
             Optional<GroupRegistrations> with,
-            Function<GroupLeg, C> maker,
+            Function<CallInGroup, C> maker,
             Consumer<Failure> failed) {
         long deadline = System.nanoTime() + options.timeoutNanos();
-        Function<GroupLeg, C> guarded =
+        Function<CallInGroup, C> guarded =
                 leg -> {
                     try {
                         return maker.apply(leg);

@@ -12,8 +12,8 @@ public record CheckResult(Header header, List<Impact> impacts) implements CallRe
     /**
      * The result for one consensus group or quorum keyspace.
      *
-     * @param keyspace the keyspace's name. Empty for the metadata group (group 1), whose one result
-     *     covers all keyspaces that have no group of their own
+     * @param keyspace the keyspace's name. Empty for group 1, whose one result covers all keyspaces
+     *     that have no group of their own
      * @param reason a phrase to print after the keyspace's name, such as "has no leader yet"
      */
     public record Impact(int group, String keyspace, boolean safe, String reason) {}

@@ -126,7 +126,7 @@ public final class ClusterChanges {
     }
 
     /**
-     * Sets how many voters must store a write. This applies to the metadata group, unless {@link
+     * Sets how many voters must store a write. This applies to group 1, unless {@link
      * KvClient#inGroup} named another. Only Paxos supports this. With a smaller write quorum, an
      * election needs more voters, and fewer disk failures suffice to lose a write.
      *
@@ -139,7 +139,7 @@ public final class ClusterChanges {
 
     /**
      * Makes another voter the leader of the group chosen with {@link KvClient#inGroup}. By default
-     * that is group 1, the metadata group.
+     * that is group 1.
      *
      * @param to the new leader's id; empty for the voter whose log is longest
      */

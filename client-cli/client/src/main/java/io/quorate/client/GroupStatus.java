@@ -6,7 +6,7 @@ import java.util.List;
  * A group as one member sees it.
  *
  * @param number the group's number, which is never reused
- * @param keyspace the name of the group's keyspace; empty for group 1, the metadata group
+ * @param keyspace the name of the group's keyspace; empty for group 1
  * @param role the member's role in this group
  * @param leader the id of the group's leader; empty if the member knows none
  * @param revision the newest revision that the member has applied

@@ -307,8 +307,8 @@ public final class Keyspaces {
 
     /**
      * Prepares a request for the description of the client's own keyspace. The request goes to the
-     * keyspace's group if the client has that group cached, and otherwise to the metadata group. Of
-     * a partitioned keyspace, it describes the client's partition.
+     * keyspace's group if the client has that group cached, and otherwise to group 1. Of a
+     * partitioned keyspace, it describes the client's partition.
      */
     PreparedCall<KeyspaceResult> describeOwn() {
         return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));

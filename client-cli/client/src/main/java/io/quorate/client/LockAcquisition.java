@@ -208,9 +208,9 @@ final class LockAcquisition {
 
     /**
      * Whether the lock request may have failed because its lease is in the wrong group. After a
-     * keyspace is recreated in another group, the client may still send its requests to the
-     * metadata group. The metadata group grants the lease, because a lease request names no
-     * keyspace. It then refuses the lock, because it does not hold the keyspace.
+     * keyspace is recreated in another group, the client may still send its requests to group 1.
+     * Group 1 grants the lease, because a lease request names no keyspace. It then refuses the
+     * lock, because it does not hold the keyspace.
      */
     private boolean isLeaseMisplaced(Throwable failure) {
         return createRevision == 0

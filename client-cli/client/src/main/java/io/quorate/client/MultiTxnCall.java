@@ -8,8 +8,8 @@ import io.quorate.client.internal.call.CallerTask;
 import io.quorate.client.internal.call.Failures;
 import io.quorate.client.internal.call.LoopTask;
 import io.quorate.client.internal.call.ResponseHandler;
+import io.quorate.client.internal.route.CallInGroup;
 import io.quorate.client.internal.route.CallKeys;
-import io.quorate.client.internal.route.GroupLeg;
 import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MultiTxnPart;
@@ -98,7 +98,7 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
         long leftNanos = deadlineNanos - System.nanoTime();
         RequestOptions there = calls.options().withGroup(coordinator).withTimeoutNanos(leftNanos);
         CallFactory inGroup = calls.with(there, calls.registrations());
-        Function<GroupLeg, LoopTask> maker = leg -> call(leg, there.context());
+        Function<CallInGroup, LoopTask> maker = leg -> call(leg, there.context());
         try {
             start(
                     inGroup.routed(
@@ -121,7 +121,7 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
                         .orElse(0);
     }
 
-    private LoopTask call(GroupLeg leg, RequestContext context) {
+    private LoopTask call(CallInGroup leg, RequestContext context) {
         var method = KvGrpc.getMultiTxnMethod();
         if (leg.registration().isEmpty())
             return leg.call(CallKind.WRITE, method, request.setContext(context).build(), decoder);

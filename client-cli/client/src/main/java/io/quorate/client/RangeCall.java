@@ -8,7 +8,7 @@ import io.quorate.client.core.Failure;
 import io.quorate.client.core.Input;
 import io.quorate.client.core.Sent;
 import io.quorate.client.internal.call.Call;
-import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.CallInGroup;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
@@ -47,7 +47,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         void failed(KvException why);
     }
 
-    private final GroupLeg leg;
+    private final CallInGroup leg;
     private final Sink sink;
     private final RangeProgress progress;
     private ClientCall<RangeRequest, RangeResponse> attempt;
@@ -56,7 +56,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     private boolean isPageWanted = true;
     private Optional<Failure> discontinuity = Optional.empty();
 
-    RangeCall(GroupLeg leg, RangeRequest request, CallKind kind, Sink sink) {
+    RangeCall(CallInGroup leg, RangeRequest request, CallKind kind, Sink sink) {
         super(leg.group(), KvGrpc.getRangeMethod(), request, leg.machine(kind));
         this.leg = leg;
         this.sink = sink;

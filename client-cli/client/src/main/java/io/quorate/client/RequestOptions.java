@@ -318,7 +318,7 @@ public final class RequestOptions {
                 : group;
     }
 
-    /** For calls without a keyspace: the group in these options, or else the metadata group. */
+    /** For calls without a keyspace: the group in these options, or else group 1. */
     int groupOrFirst() {
         return group.orElse(Groups.FIRST);
     }

@@ -11,7 +11,7 @@ import io.quorate.client.internal.call.RingBatch;
 import io.quorate.client.internal.call.RingBatches;
 import io.quorate.client.internal.call.UnaryCall;
 import io.quorate.client.internal.net.Link;
-import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.CallInGroup;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.PipelineResult;
 
@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
 
-    private final GroupLeg leg;
+    private final CallInGroup leg;
     private final KvMethod<Q, R> verb;
     private final RequestOptions options;
     private final Completion<?> caller;
@@ -32,7 +32,7 @@ final class RingCall<Q extends MessageLite, R> extends UnaryCall<Q, R> {
     private boolean wasSent;
 
     RingCall(
-            GroupLeg leg,
+            CallInGroup leg,
             CallKind kind,
             KvMethod<Q, R> verb,
             Q request,

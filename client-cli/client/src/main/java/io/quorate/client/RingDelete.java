@@ -4,7 +4,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.internal.call.CallerTask;
 import io.quorate.client.internal.call.KvMethod;
 import io.quorate.client.internal.call.LoopTask;
-import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.CallInGroup;
 import io.quorate.v1.DeleteRequest;
 
 /**
@@ -14,14 +14,14 @@ import io.quorate.v1.DeleteRequest;
  */
 final class RingDelete extends CallerTask implements Completion<DeleteResult> {
 
-    private final GroupLeg leg;
+    private final CallInGroup leg;
     private final DeleteRequest request;
     private final RequestOptions options;
     private final Completion<? super DeleteResult> caller;
     private long found;
 
     RingDelete(
-            GroupLeg leg,
+            CallInGroup leg,
             DeleteRequest request,
             RequestOptions options,
             Completion<? super DeleteResult> caller) {

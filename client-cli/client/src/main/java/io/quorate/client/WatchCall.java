@@ -24,7 +24,7 @@ import io.quorate.client.internal.call.RouteCheck;
 import io.quorate.client.internal.call.Routes;
 import io.quorate.client.internal.loop.TimerWheel;
 import io.quorate.client.internal.net.Link;
-import io.quorate.client.internal.route.GroupLeg;
+import io.quorate.client.internal.route.CallInGroup;
 import io.quorate.client.internal.route.RoutedCall;
 import io.quorate.client.internal.route.RoutingMode;
 import io.quorate.v1.WatchGrpc;
@@ -70,7 +70,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             new WatchInput.Broken<>("the stream ended");
 
     private final ClientContext core;
-    private final GroupLeg leg;
+    private final CallInGroup leg;
     private final RouteCheck routeCheck;
     private final WatchRequest request;
     private final WatchMachine<KeyChange> machine;
@@ -120,14 +120,15 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             KvClient client, WatchQuery query, Token after, Sink sink, Optional<Header> read) {
         var context = client.options().context().toBuilder().setRevisions(after.bytes());
         WatchRequest request = Requests.watch(context.build(), query);
-        Function<GroupLeg, WatchCall> maker = leg -> new WatchCall(leg, query, request, sink, read);
+        Function<CallInGroup, WatchCall> maker =
+                leg -> new WatchCall(leg, query, request, sink, read);
         Consumer<Failure> failed = why -> sink.ended(KvException.of(why));
         return client.calls.lookedUp(
                 RoutingMode.GUESSED, client.calls.keysOf(request), Optional.empty(), maker, failed);
     }
 
     private WatchCall(
-            GroupLeg leg,
+            CallInGroup leg,
             WatchQuery query,
             WatchRequest request,
             Sink sink,

@@ -293,7 +293,7 @@ public final class UserCommand extends CommandGroup {
 
         @Override
         protected int run(KvClient client) throws IOException {
-            if (ttl.filter(its -> its.toMillis() < 1).isPresent())
+            if (ttl.filter(duration -> duration.toMillis() < 1).isPresent())
                 throw usageError("--ttl must be at least 1ms");
             Users.NewKey key =
                     ttl.isPresent()

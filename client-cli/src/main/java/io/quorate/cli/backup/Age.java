@@ -89,7 +89,7 @@ final class Age {
         }
         if (code != 0) {
             boolean isRead = errors.state() == Future.State.SUCCESS;
-            throw new Refusal("AGE", message(code, isRead ? errors.resultNow() : new byte[0]));
+            throw new BackupError("AGE", message(code, isRead ? errors.resultNow() : new byte[0]));
         }
         // To age, an input that broke off looks complete.
         if (input.state() != Future.State.SUCCESS)

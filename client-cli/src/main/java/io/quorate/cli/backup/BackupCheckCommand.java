@@ -137,7 +137,7 @@ abstract class BackupCheckCommand extends KvctlCommand {
         List<Entry> withRemains = store.listWithRemains();
         List<Entry> listed = withRemains.stream().filter(Entry::isComplete).toList();
         if (listed.isEmpty())
-            throw new Refusal(
+            throw new BackupError(
                     "NO_BACKUP",
                     store.destination()
                             + " has no backup of 'kvctl backup save' with its .sha256 file. DEST"
@@ -183,7 +183,7 @@ abstract class BackupCheckCommand extends KvctlCommand {
      */
     final Checked check(Source source, Path file, Path scratch, List<String> flags)
             throws IOException {
-        Optional<Refusal> mismatch = fetch(source, file);
+        Optional<BackupError> mismatch = fetch(source, file);
         requireWholeCluster(source.name(), BackupFrame.firstFile(file));
         var trial = TrialRestore.run(this, source.name(), file, scratch, flags);
         List<String> warnings = new ArrayList<>(trial.warnings());
@@ -200,12 +200,12 @@ abstract class BackupCheckCommand extends KvctlCommand {
      * Returns the refusal of a plain backup whose checksum differs. Such a backup is still given to
      * kvd, which can tell whether a restore without history would save it.
      */
-    private Optional<Refusal> fetch(Source source, Path file) throws IOException {
+    private Optional<BackupError> fetch(Source source, Path file) throws IOException {
         switch (source) {
             case Source.Stored(BackupStore store, Entry backup, _) -> {
                 try {
                     write(source, file, out -> choice.download(store, backup, file, out));
-                } catch (Refusal mismatch) {
+                } catch (BackupError mismatch) {
                     if (backup.isEncrypted() || Files.size(file) == 0) throw mismatch;
                     return Optional.of(mismatch);
                 }
@@ -224,7 +224,7 @@ abstract class BackupCheckCommand extends KvctlCommand {
     private static void write(Source source, Path file, Content content) throws IOException {
         try {
             PrivateFiles.write(file, content);
-        } catch (Refusal refused) {
+        } catch (BackupError refused) {
             throw refused;
         } catch (IOException failed) {
             Path directory = file.toAbsolutePath().getParent();
@@ -243,6 +243,7 @@ abstract class BackupCheckCommand extends KvctlCommand {
         else if (headOf(file).startsWith("{"))
             what = "is JSON. If it is an export, load it with 'kvctl import'";
         else return;
-        throw new Refusal("NOT_A_BACKUP", name + " is no backup of a whole cluster: it " + what);
+        throw new BackupError(
+                "NOT_A_BACKUP", name + " is no backup of a whole cluster: it " + what);
     }
 }

@@ -42,24 +42,24 @@ final class BackupChoice {
     }
 
     /** Chooses among a store's backups and remains. It warns of newer ones that lack a file. */
-    Entry choose(KvctlCommand command, BackupStore store, List<Entry> listed) throws Refusal {
+    Entry choose(KvctlCommand command, BackupStore store, List<Entry> listed) throws BackupError {
         List<Entry> named =
                 listed.stream()
                         .filter(backup -> name.map(backup.name()::equals).orElse(true))
                         .toList();
         List<Entry> found = named.stream().filter(Entry::isComplete).toList();
-        String which = name.map(its -> " " + its).orElse("");
+        String which = name.map(given -> " " + given).orElse("");
         if (found.isEmpty()) {
             String remains = named.isEmpty() ? "" : ": " + whyIncomplete(named.getLast());
-            throw new Refusal(
+            throw new BackupError(
                     "NO_BACKUP", store.destination() + " has no backup" + which + remains);
         }
         Entry chosen =
                 NewestBackup.among(found, Instant.now())
                         .orElseThrow(() -> ambiguous(store.destination(), found));
         named.stream()
-                .filter(its -> !its.isComplete() && its.time().isAfter(chosen.time()))
-                .forEach(its -> command.printWarning("the newer " + whyIncomplete(its)));
+                .filter(backup -> !backup.isComplete() && backup.time().isAfter(chosen.time()))
+                .forEach(backup -> command.printWarning("the newer " + whyIncomplete(backup)));
         return chosen;
     }
 
@@ -71,22 +71,29 @@ final class BackupChoice {
                                 + " being saved, check it by its path with 'kvctl backup verify'");
     }
 
-    private static Refusal ambiguous(Destination destination, List<Entry> backups) {
+    private static BackupError ambiguous(Destination destination, List<Entry> backups) {
         var lastOfEach = new LinkedHashMap<String, String>();
         for (Entry backup : backups) {
             String whose =
                     backup.manifest()
-                            .map(its -> "history " + its.history() + " of cluster " + its.cluster())
+                            .map(
+                                    manifest ->
+                                            "history "
+                                                    + manifest.history()
+                                                    + " of cluster "
+                                                    + manifest.cluster())
                             .orElse("history " + backup.history());
             String revision =
-                    backup.manifest().map(its -> ", revision " + its.revision()).orElse("");
+                    backup.manifest()
+                            .map(manifest -> ", revision " + manifest.revision())
+                            .orElse("");
             lastOfEach.put(whose, whose + " ends with " + backup.name() + revision);
         }
         String why =
                 backups.getLast().manifest().isPresent()
                         ? "has backups of unrelated or forked histories"
                         : "has backups without a manifest, and one is dated in the future";
-        return new Refusal(
+        return new BackupError(
                 "AMBIGUOUS",
                 "%s %s: %s. See 'kvctl backup list', and choose a backup with --name"
                         .formatted(destination, why, String.join("; ", lastOfEach.values())));

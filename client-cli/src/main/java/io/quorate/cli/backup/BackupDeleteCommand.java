@@ -48,11 +48,11 @@ final class BackupDeleteCommand extends KvctlCommand {
     private int delete(BackupStore store) throws IOException {
         List<Entry> chosen =
                 store.listWithRemains().stream()
-                        .filter(its -> histories.contains(its.history()))
+                        .filter(backup -> histories.contains(backup.history()))
                         .toList();
         for (String history : histories) {
-            if (chosen.stream().noneMatch(its -> its.history().equals(history)))
-                throw new Refusal(
+            if (chosen.stream().noneMatch(backup -> backup.history().equals(history)))
+                throw new BackupError(
                         "NO_BACKUP",
                         "%s has no backup of the history '%s'; nothing was deleted"
                                 .formatted(store.destination(), history));

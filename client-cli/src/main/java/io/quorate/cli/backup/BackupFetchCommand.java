@@ -1,7 +1,6 @@
 package io.quorate.cli.backup;
 
 import io.quorate.cli.backup.BackupStore.Entry;
-import io.quorate.cli.base.Directories;
 import io.quorate.cli.base.KvctlCommand;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.client.Groups;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 @Command(
         name = "fetch",
@@ -51,19 +51,19 @@ final class BackupFetchCommand extends KvctlCommand {
 
     private int fetch(BackupStore store) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS))
-            throw new Refusal("FILE_EXISTS", "the file " + file + " exists already");
+            throw new BackupError("FILE_EXISTS", "the file " + file + " exists already");
         Entry backup = choice.choose(this, store, store.listWithRemains());
         if (backup.isEncrypted()) choice.requireKey(this, backup.name());
         Path temp = PrivateFiles.createTempFor(file);
-        long revision;
-        try {
-            PrivateFiles.write(temp, out -> choice.download(store, backup, temp, out));
-            revision = check(backup, temp);
-            Files.move(temp, file);
-        } finally {
-            PrivateFiles.delete(temp);
-        }
-        Directories.fsyncParentOf(file);
+        var checked = new AtomicLong();
+        PrivateFiles.saveAs(
+                file,
+                temp,
+                out -> {
+                    choice.download(store, backup, temp, out);
+                    checked.set(check(backup, temp));
+                });
+        long revision = checked.get();
         return print(
                 "fetched " + backup.name() + ", revision " + revision,
                 json ->
@@ -77,7 +77,7 @@ final class BackupFetchCommand extends KvctlCommand {
         try (var in = new BufferedInputStream(Files.newInputStream(plain))) {
             return BackupFile.check(plain, in).get(Groups.FIRST).revision();
         } catch (SavedSnapshot.CorruptException why) {
-            throw new Refusal("NOT_SOUND", backup.name() + ": " + why.getMessage());
+            throw new BackupError("NOT_SOUND", backup.name() + ": " + why.getMessage());
         }
     }
 }

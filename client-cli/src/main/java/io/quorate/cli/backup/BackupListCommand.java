@@ -36,7 +36,8 @@ final class BackupListCommand extends KvctlCommand {
 
     private int show(List<Entry> backups) throws IOException {
         if (wantsJson())
-            return printJson(json -> json.objects("backups", backups, its -> listed(json, its)));
+            return printJson(
+                    json -> json.objects("backups", backups, backup -> listed(json, backup)));
         boolean isMixed = backups.stream().map(Entry::history).distinct().count() > 1;
         var table =
                 isMixed
@@ -45,7 +46,8 @@ final class BackupListCommand extends KvctlCommand {
         for (Entry backup : backups) {
             String time = backup.time().truncatedTo(ChronoUnit.SECONDS).toString();
             String size = Text.size(backup.bytes());
-            String revision = backup.manifest().map(its -> "" + its.revision()).orElse("-");
+            String revision =
+                    backup.manifest().map(manifest -> "" + manifest.revision()).orElse("-");
             String cluster = backup.manifest().map(BackupManifest::cluster).orElse("-");
             if (isMixed) table.row(backup.name(), time, size, backup.history(), cluster, revision);
             else table.row(backup.name(), time, size);
@@ -58,10 +60,10 @@ final class BackupListCommand extends KvctlCommand {
         fields(json, backup);
         backup.manifest()
                 .ifPresent(
-                        its ->
-                                json.field("sequence", its.sequence())
-                                        .field("cluster_id", its.cluster())
-                                        .field("revision", its.revision()));
+                        manifest ->
+                                json.field("sequence", manifest.sequence())
+                                        .field("cluster_id", manifest.cluster())
+                                        .field("revision", manifest.revision()));
         return json;
     }
 

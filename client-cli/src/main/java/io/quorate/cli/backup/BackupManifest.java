@@ -112,15 +112,16 @@ record BackupManifest(
         return revision > other.get(Groups.FIRST)
                 || revisions.entrySet().stream()
                         .anyMatch(
-                                its ->
-                                        its.getValue()
-                                                > other.getOrDefault(its.getKey(), Long.MAX_VALUE));
+                                entry ->
+                                        entry.getValue()
+                                                > other.getOrDefault(
+                                                        entry.getKey(), Long.MAX_VALUE));
     }
 
     /** Whether this backup is known to lack writes of an earlier one of its history. */
     boolean hasForkedFrom(BackupManifest earlier) {
         return history().equals(earlier.history())
-                && forks.stream().anyMatch(its -> its.contains(earlier.sequence));
+                && forks.stream().anyMatch(fork -> fork.contains(earlier.sequence));
     }
 
     String encode() {
@@ -129,13 +130,14 @@ record BackupManifest(
         text.append("first sequence: " + firstSequence + "\n");
         text.append("cluster: " + cluster() + "\n");
         text.append("revision: " + revision + "\n");
-        for (History its : lineage) {
-            text.append("history: " + HexFormat.of().toHexDigits(its.id()));
-            text.append(" " + its.origin().name().toLowerCase(Locale.ROOT));
-            text.append(" " + its.baseRevision() + "\n");
+        for (History history : lineage) {
+            text.append("history: " + HexFormat.of().toHexDigits(history.id()));
+            text.append(" " + history.origin().name().toLowerCase(Locale.ROOT));
+            text.append(" " + history.baseRevision() + "\n");
         }
-        revisions.forEach((group, its) -> text.append("group: " + group + " " + its + "\n"));
-        for (Fork its : forks) text.append("fork: " + its.first() + " " + its.last() + "\n");
+        revisions.forEach(
+                (group, revision) -> text.append("group: " + group + " " + revision + "\n"));
+        for (Fork fork : forks) text.append("fork: " + fork.first() + " " + fork.last() + "\n");
         var checksum = new CRC32C();
         checksum.update(text.toString().getBytes(UTF_8));
         return text + "crc32c: " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
@@ -148,19 +150,22 @@ record BackupManifest(
         if (!head.lookingAt()) return Optional.empty();
         try {
             List<History> lineage = new ArrayList<>();
-            for (Matcher its = HISTORY.matcher(text); its.find(); ) {
+            for (Matcher matcher = HISTORY.matcher(text); matcher.find(); ) {
                 lineage.add(
                         new History(
-                                HexFormat.fromHexDigitsToLong(its.group(1)),
-                                Origin.valueOf(its.group(2).toUpperCase(Locale.ROOT)),
-                                Long.parseLong(its.group(3))));
+                                HexFormat.fromHexDigitsToLong(matcher.group(1)),
+                                Origin.valueOf(matcher.group(2).toUpperCase(Locale.ROOT)),
+                                Long.parseLong(matcher.group(3))));
             }
             SortedMap<Integer, Long> revisions = new TreeMap<>();
-            for (Matcher its = GROUP.matcher(text); its.find(); )
-                revisions.put(Integer.parseInt(its.group(1)), Long.parseLong(its.group(2)));
+            for (Matcher matcher = GROUP.matcher(text); matcher.find(); )
+                revisions.put(Integer.parseInt(matcher.group(1)), Long.parseLong(matcher.group(2)));
             List<Fork> forks = new ArrayList<>();
-            for (Matcher its = FORK.matcher(text); its.find(); )
-                forks.add(new Fork(Long.parseLong(its.group(1)), Long.parseLong(its.group(2))));
+            for (Matcher matcher = FORK.matcher(text); matcher.find(); )
+                forks.add(
+                        new Fork(
+                                Long.parseLong(matcher.group(1)),
+                                Long.parseLong(matcher.group(2))));
             var manifest =
                     new BackupManifest(
                             Long.parseLong(head.group(1)),
@@ -170,7 +175,8 @@ record BackupManifest(
                             List.copyOf(lineage),
                             revisions,
                             List.copyOf(forks));
-            return Optional.of(manifest).filter(its -> its.encode().equals(text));
+            return Optional.of(manifest)
+                    .filter(backupManifest -> backupManifest.encode().equals(text));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

@@ -84,7 +84,7 @@ final class BackupRestoreCommand extends BackupCheckCommand {
             Checked checked = check(source, temp, scratch, flags);
             if (Files.notExists(target, LinkOption.NOFOLLOW_LINKS)) Files.move(temp, target);
             else if (Files.mismatch(temp, target) >= 0)
-                throw new Refusal(
+                throw new BackupError(
                         "FILE_EXISTS", "the file " + target + " exists, and is not this backup");
             Directories.fsyncParentOf(target);
             return checked;
@@ -102,8 +102,8 @@ final class BackupRestoreCommand extends BackupCheckCommand {
             return OptionalLong.empty();
         long own = backup.manifest().map(BackupManifest::highestRevision).orElse(0L);
         return listed.stream()
-                .flatMap(its -> its.manifest().stream())
-                .filter(its -> backup.manifest().filter(its::isOfSameHistory).isEmpty())
+                .flatMap(entry -> entry.manifest().stream())
+                .filter(manifest -> backup.manifest().filter(manifest::isOfSameHistory).isEmpty())
                 .mapToLong(BackupManifest::highestRevision)
                 .filter(revision -> revision > own)
                 .max();

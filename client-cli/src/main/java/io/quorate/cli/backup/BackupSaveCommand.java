@@ -192,12 +192,12 @@ final class BackupSaveCommand extends Subcommand {
      * history had begun before the backup. The loss of a group begins one without a revision.
      */
     private static void requireInCurrentHistory(
-            long revision, List<Lineage.History> before, Lineage cluster) throws Refusal {
+            long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {
         List<Lineage.History> all = cluster.histories();
         boolean isEarlier =
                 all.size() > 1 && revision <= all.getLast().baseRevision() && !all.equals(before);
         if (isEarlier || revision > cluster.header().revision())
-            throw new Refusal(
+            throw new BackupError(
                     "OTHER_EPOCH",
                     "the cluster began a new history during the backup; nothing was saved");
     }
@@ -230,16 +230,17 @@ final class BackupSaveCommand extends Subcommand {
             backup.writeTo(file.out());
         } catch (Backup.NotUpToDate _) {
             String why = String.join("; ", backup.doubts());
-            throw new Refusal(
+            throw new BackupError(
                     "NOT_UP_TO_DATE",
                     "acknowledged writes may be missing (" + why + "); nothing was saved");
         } catch (Backup.NotWhole _) {
-            throw new Refusal("TORN", backup.whyTorn().orElseThrow() + "; nothing was saved");
+            throw new BackupError("TORN", backup.whyTorn().orElseThrow() + "; nothing was saved");
         }
         String warning = "the backup has only parts of some transactions: ";
         backup.whyTorn().ifPresent(why -> printNote(warning + why + "."));
         SortedMap<Integer, Long> revisions = new TreeMap<>();
-        BackupFile.check(file.in()).forEach((group, its) -> revisions.put(group, its.revision()));
+        BackupFile.check(file.in())
+                .forEach((group, snapshot) -> revisions.put(group, snapshot.revision()));
         return revisions;
     }
 

@@ -65,7 +65,7 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
     private Duration timeUntilDue(Retention found, Optional<Entry> saved) {
         metrics.setForeign(found.foreign().size());
         List<Entry> backups = new ArrayList<>(found.current());
-        saved.filter(its -> !found.hasId() && found.foreign().contains(its))
+        saved.filter(backup -> !found.hasId() && found.foreign().contains(backup))
                 .ifPresent(backups::add);
         Instant now = Instant.now();
         Instant newest = Instant.EPOCH;
@@ -85,7 +85,7 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
                     command.printError(
                             ErrorMessages.reasonName(why.reason()),
                             ErrorMessages.cause(why) + next);
-            case Refusal why -> command.printError(why.reason(), why.getMessage() + next);
+            case BackupError why -> command.printError(why.reason(), why.getMessage() + next);
             case IOException why -> command.printError("FILE", FileErrors.message(why) + next);
             default -> command.printError("FAILED", failed + next);
         }

@@ -224,20 +224,20 @@ final class BackupStore implements AutoCloseable {
         }
     }
 
-    /** Downloads a backup. Throws a {@link Refusal} if it is not what was uploaded. */
+    /** Downloads a backup. Throws a {@link BackupError} if it is not what was uploaded. */
     void read(Entry backup, OutputStream out) throws IOException {
         String name = backup.name();
         Optional<String> saved =
                 ChecksumFile.hashOf(name, lines(name + CHECKSUM, ChecksumFile.BYTES_MAX));
         if (saved.isEmpty())
-            throw new Refusal(
+            throw new BackupError(
                     "NOT_SOUND",
                     ("%s has no SHA-256 of the backup, which may itself be sound. Write that file"
                                     + " again with 'sha256sum %s', or choose another backup with"
                                     + " --name")
                             .formatted(name + CHECKSUM, name));
         if (!download(name, out).equals(saved.get()))
-            throw new Refusal(
+            throw new BackupError(
                     "NOT_SOUND",
                     name + " is damaged: its checksum differs. Choose another with --name");
     }

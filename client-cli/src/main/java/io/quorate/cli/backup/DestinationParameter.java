@@ -40,7 +40,7 @@ final class DestinationParameter {
                 printError(command, "CANCELLED", "interrupted");
                 return Interruption.EXIT_CODE;
             }
-            if (!(failed instanceof Refusal refusal)) throw failed;
+            if (!(failed instanceof BackupError refusal)) throw failed;
             printError(command, refusal.reason(), refusal.getMessage());
             return refusal.exitCode();
         }

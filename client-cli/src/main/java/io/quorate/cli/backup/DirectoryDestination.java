@@ -42,13 +42,7 @@ record DirectoryDestination(Path directory) implements Destination {
     public void upload(String name, ScratchFile content) throws IOException {
         Path part = directory.resolve(name + ".part");
         PrivateFiles.createFile(part);
-        try {
-            PrivateFiles.write(part, content.in()::transferTo);
-            Files.move(part, directory.resolve(name));
-        } finally {
-            Files.deleteIfExists(part);
-        }
-        Directories.fsyncParentOf(part);
+        PrivateFiles.saveAs(directory.resolve(name), part, content.in()::transferTo);
     }
 
     @Override

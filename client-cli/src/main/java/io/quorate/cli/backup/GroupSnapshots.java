@@ -78,18 +78,19 @@ final class GroupSnapshots implements AutoCloseable {
 
     /** The reasons why some snapshots may lack acknowledged writes. */
     List<String> doubts() {
-        return held.values().stream().flatMap(its -> its.doubt().stream()).toList();
+        return held.values().stream().flatMap(snapshot -> snapshot.doubt().stream()).toList();
     }
 
     /** Whether any snapshot has a transaction that wrote in several groups. */
     boolean haveTxns() {
-        return held.values().stream().anyMatch(its -> !its.taken().txnChecksums().isEmpty());
+        return held.values().stream()
+                .anyMatch(snapshot -> !snapshot.taken().txnChecksums().isEmpty());
     }
 
     /**
      * The pairs of groups whose snapshots disagree about the transactions that span both groups.
-     * Deleted groups are ignored. A group that is newer than the metadata group's snapshot is not
-     * in the backup, so it counts as having no transactions.
+     * Deleted groups are ignored. A group that is newer than group 1's snapshot is not in the
+     * backup, so it counts as having no transactions.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();
@@ -113,7 +114,7 @@ final class GroupSnapshots implements AutoCloseable {
                 : 0;
     }
 
-    /** Releases the snapshots of all groups except the given ones and the metadata group. */
+    /** Releases the snapshots of all groups except the given ones and group 1. */
     void retain(Set<Integer> groups) {
         for (int group : List.copyOf(held.keySet())) {
             if (group != Groups.FIRST && !groups.contains(group)) held.remove(group).close();

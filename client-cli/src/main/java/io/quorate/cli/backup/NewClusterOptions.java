@@ -82,8 +82,8 @@ final class NewClusterOptions {
     /** The flags that every member has at every start, besides those that name the members. */
     List<String> sharedFlags() {
         List<String> flags = new ArrayList<>();
-        name.ifPresent(its -> flags.addAll(List.of("--cluster-name", its)));
-        engine.ifPresent(its -> flags.addAll(List.of("--engine", its.name())));
+        name.ifPresent(given -> flags.addAll(List.of("--cluster-name", given)));
+        engine.ifPresent(engine -> flags.addAll(List.of("--engine", engine.name())));
         return flags;
     }
 
@@ -109,7 +109,8 @@ final class NewClusterOptions {
         // This machine need not know the member's host name.
         flags.addAll(List.of("--peer-listen", "127.0.0.1:7201"));
         flags.addAll(List.of("--advertise-peer", first.getValue().toString()));
-        initialLearners.ifPresent(its -> flags.addAll(List.of("--initial-learners", its)));
+        initialLearners.ifPresent(
+                learners -> flags.addAll(List.of("--initial-learners", learners)));
         return flags;
     }
 
@@ -129,7 +130,7 @@ final class NewClusterOptions {
     List<Member> members(List<Member> saved) {
         if (initialCluster.isEmpty()) return saved;
         Map<String, Member> savedById = new LinkedHashMap<>();
-        saved.forEach(its -> savedById.put(its.id(), its));
+        saved.forEach(member -> savedById.put(member.id(), member));
         Map<String, Address> addresses = addresses();
         List<String> learners =
                 initialLearners
@@ -138,7 +139,7 @@ final class NewClusterOptions {
         // A new name joins the site of the saved voters, so that it does not form a site alone.
         String primarySite =
                 saved.stream()
-                        .filter(its -> addresses.containsKey(its.id()) && !its.isLearner())
+                        .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())
                         .map(Member::site)
                         .findFirst()
                         .orElse("");

@@ -29,7 +29,7 @@ final class NewestBackup {
         List<Entry> others = backups.subList(0, backups.size() - 1);
         boolean isNewest =
                 last.manifest().isPresent()
-                        ? others.stream().allMatch(its -> precedes(its, last, backups))
+                        ? others.stream().allMatch(backup -> precedes(backup, last, backups))
                         : others.isEmpty() || last.time().isBefore(now.plus(CLOCK_OFFSET_MAX));
         return isNewest ? Optional.of(last) : Optional.empty();
     }
@@ -40,8 +40,8 @@ final class NewestBackup {
             // Only its time shows that such a backup is from before the upgrade.
             return isUpgraded(newest)
                     && all.stream()
-                            .filter(its -> its.manifest().isPresent())
-                            .allMatch(its -> backup.time().isBefore(its.time()));
+                            .filter(entry -> entry.manifest().isPresent())
+                            .allMatch(entry -> backup.time().isBefore(entry.time()));
         }
         BackupManifest earlier = backup.manifest().get();
         return earlier.hasId() ? precedes(earlier, newest) : precedesWithoutId(earlier, newest);
@@ -72,7 +72,7 @@ final class NewestBackup {
         boolean isRestoredSince =
                 lineage.stream()
                         .skip(earlier.lineage().size())
-                        .anyMatch(its -> its.origin() == Origin.RESTORE);
+                        .anyMatch(history -> history.origin() == Origin.RESTORE);
         boolean isBeforeIds = earlier.lineage().isEmpty() && !lineage.isEmpty();
         long revisionMax = isBeforeIds ? lineage.getFirst().baseRevision() : newest.revision();
         return (earlier.clusterId() == newest.clusterId() || isRestoredSince)

@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.base.Directories;
 import io.quorate.cli.base.TempFileName;
 import io.quorate.cli.output.FileErrors;
 
@@ -58,6 +59,20 @@ public final class PrivateFiles {
             content.writeTo(Channels.newOutputStream(channel));
             channel.force(true);
         }
+    }
+
+    /**
+     * Writes a temporary file, and renames it to {@code file}, which must not exist. So {@code
+     * file} is complete and durable, or absent. The temporary file is gone in either case.
+     */
+    public static void saveAs(Path file, Path temp, Content content) throws IOException {
+        try {
+            write(temp, content);
+            Files.move(temp, file);
+        } finally {
+            delete(temp);
+        }
+        Directories.fsyncParentOf(file);
     }
 
     /** Deletes a file, or a directory with all that is in it, if it exists. */

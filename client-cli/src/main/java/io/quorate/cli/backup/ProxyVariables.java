@@ -49,7 +49,8 @@ record ProxyVariables(
         String host = String.valueOf(target.getHost()).toLowerCase(Locale.ROOT);
         int port = target.getPort() >= 0 ? target.getPort() : isHttps ? 443 : 80;
         List<String> names = List.of(host.replaceAll("[\\[\\]]", ""), host, host + ":" + port);
-        if (exceptions.stream().anyMatch(its -> covers(its, names))) return Optional.empty();
+        if (exceptions.stream().anyMatch(exception -> covers(exception, names)))
+            return Optional.empty();
         // 0.4.0 took HTTP_PROXY for both schemes.
         return forHttps.filter(_ -> isHttps)
                 .map(text -> HttpProxy.parse("HTTPS_PROXY", text))

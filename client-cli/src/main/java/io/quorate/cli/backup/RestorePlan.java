@@ -31,14 +31,14 @@ final class RestorePlan {
 
     /** {@code restoreFlags} are the flags that only the first start has. */
     RestorePlan(Checked checked, Path file, NewClusterOptions options, List<String> restoreFlags)
-            throws Refusal {
+            throws BackupError {
         this.checked = checked;
         this.file = file;
         this.options = options;
         this.restoreFlags = List.copyOf(restoreFlags);
         this.members = options.members(checked.trial().members());
         if (members.isEmpty())
-            throw new Refusal(
+            throw new BackupError(
                     "NO_MEMBERS",
                     "%s can be restored, but does not name its members: give --initial-cluster"
                             .formatted(file));
@@ -58,7 +58,10 @@ final class RestorePlan {
     }
 
     private List<String> sharedFlags() {
-        String all = members.stream().map(its -> its.id() + "=" + its.peer()).collect(joining(","));
+        String all =
+                members.stream()
+                        .map(member -> member.id() + "=" + member.peer())
+                        .collect(joining(","));
         List<String> flags = new ArrayList<>(List.of("--initial-cluster", all));
         String learners =
                 members.stream().filter(Member::isLearner).map(Member::id).collect(joining(","));
@@ -82,7 +85,10 @@ final class RestorePlan {
         flags.addAll(List.of("--client-listen", listener(member, CLIENT_PORT).toString()));
         flags.addAll(List.of("--http-listen", listener(member, HTTP_PORT).toString()));
         tlsDirectory()
-                .ifPresent(its -> flags.addAll(List.of("--tls-dir", ownDirectory(its, member))));
+                .ifPresent(
+                        directory ->
+                                flags.addAll(
+                                        List.of("--tls-dir", ownDirectory(directory, member))));
         return flags;
     }
 
@@ -90,12 +96,14 @@ final class RestorePlan {
     private Optional<String> tlsDirectory() {
         boolean isNeeded =
                 checked.trial().hasUsers()
-                        && !members.stream().allMatch(its -> its.peer().isLoopback());
+                        && !members.stream().allMatch(member -> member.peer().isLoopback());
         return options.tlsDirectory().or(() -> Optional.of(TLS_DIRECTORY).filter(_ -> isNeeded));
     }
 
     private String ownDirectory(String directory, Member member) {
-        boolean isAlone = members.stream().filter(its -> shareMachine(its, member)).count() == 1;
+        boolean isAlone =
+                members.stream().filter(eachMember -> shareMachine(eachMember, member)).count()
+                        == 1;
         return isAlone ? directory : directory + "/" + member.id();
     }
 
@@ -107,13 +115,15 @@ final class RestorePlan {
     /** The nodes of one machine take the ports from the default on, except their peer ports. */
     private Address listener(Member member, int firstPort) {
         List<Member> neighbours =
-                members.stream().filter(its -> shareMachine(its, member)).toList();
+                members.stream().filter(eachMember -> shareMachine(eachMember, member)).toList();
         int port =
-                IntStream.iterate(firstPort, its -> its + 1)
+                IntStream.iterate(firstPort, candidate -> candidate + 1)
                         .filter(
                                 free ->
                                         neighbours.stream()
-                                                .noneMatch(its -> its.peer().port() == free))
+                                                .noneMatch(
+                                                        eachMember ->
+                                                                eachMember.peer().port() == free))
                         .skip(neighbours.indexOf(member))
                         .findFirst()
                         .orElseThrow();
@@ -128,7 +138,9 @@ final class RestorePlan {
     }
 
     private String endpoints() {
-        return members.stream().map(its -> "" + listener(its, CLIENT_PORT)).collect(joining(","));
+        return members.stream()
+                .map(member -> "" + listener(member, CLIENT_PORT))
+                .collect(joining(","));
     }
 
     /** A shell script in which all but the commands are comments. */
@@ -156,7 +168,9 @@ final class RestorePlan {
         for (Member member : members)
             text.append("\n# On " + member.peer().host() + ":\n" + command(member) + "\n");
         String once =
-                restoreFlags.stream().filter(its -> its.startsWith("--")).collect(joining(" and "));
+                restoreFlags.stream()
+                        .filter(flag -> flag.startsWith("--"))
+                        .collect(joining(" and "));
         text.append(
                 """
 

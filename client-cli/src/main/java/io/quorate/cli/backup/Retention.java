@@ -34,12 +34,15 @@ final class Retention {
     Retention(Lineage cluster, List<Entry> entries) {
         this.cluster = cluster;
         this.entries = entries;
-        this.afterForks = manifests().filter(its -> !its.forks().isEmpty()).toList();
-        this.own = entries.stream().filter(its -> isCurrent(its) || isBeforeFailover(its)).toList();
+        this.afterForks = manifests().filter(manifest -> !manifest.forks().isEmpty()).toList();
+        this.own =
+                entries.stream()
+                        .filter(backup -> isCurrent(backup) || isBeforeFailover(backup))
+                        .toList();
     }
 
     private Stream<BackupManifest> manifests() {
-        return entries.stream().flatMap(its -> its.manifest().stream());
+        return entries.stream().flatMap(backup -> backup.manifest().stream());
     }
 
     private boolean isForked(BackupManifest backup) {
@@ -74,16 +77,22 @@ final class Retention {
      */
     private boolean isBeforeFailover(Entry entry) {
         List<History> lineage = cluster.histories();
-        int at = entry.manifest().map(its -> its.positionIn(lineage).orElse(-1)).orElse(-1);
+        int at =
+                entry.manifest()
+                        .map(manifest -> manifest.positionIn(lineage).orElse(-1))
+                        .orElse(-1);
         if (at < 0 || at == lineage.size() - 1) return false;
         List<History> since = lineage.subList(at + 1, lineage.size());
         long last =
                 entries.stream()
-                        .filter(its -> its.isComplete() && its.history().equals(entry.history()))
+                        .filter(
+                                backup ->
+                                        backup.isComplete()
+                                                && backup.history().equals(entry.history()))
                         .mapToLong(Entry::sequence)
                         .max()
                         .orElse(0);
-        return since.stream().allMatch(its -> its.origin() == Origin.FAILOVER)
+        return since.stream().allMatch(history -> history.origin() == Origin.FAILOVER)
                 && !isForked(entry)
                 && entry.sequence() < last
                 && last < firstSequence();
@@ -96,7 +105,7 @@ final class Retention {
     private long firstSequence() {
         return entries.stream()
                 .filter(this::isCurrent)
-                .flatMap(its -> its.manifest().stream())
+                .flatMap(backup -> backup.manifest().stream())
                 .mapToLong(BackupManifest::firstSequence)
                 .min()
                 .orElseGet(this::nextSequence);
@@ -120,13 +129,14 @@ final class Retention {
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
-                manifests().filter(its -> its.history().equals(history())).toList();
+                manifests().filter(manifest -> manifest.history().equals(history())).toList();
         Set<Fork> forks = new LinkedHashSet<>();
         for (BackupManifest backup : earlier) forks.addAll(backup.forks());
-        forks.removeIf(fork -> earlier.stream().noneMatch(its -> fork.contains(its.sequence())));
+        forks.removeIf(
+                fork -> earlier.stream().noneMatch(manifest -> fork.contains(manifest.sequence())));
         LongSummaryStatistics ahead =
                 earlier.stream()
-                        .filter(its -> its.isAheadOf(revisions) && !isForked(its))
+                        .filter(manifest -> manifest.isAheadOf(revisions) && !isForked(manifest))
                         .mapToLong(BackupManifest::sequence)
                         .summaryStatistics();
         if (ahead.getCount() > 0) forks.add(new Fork(ahead.getMin(), ahead.getMax()));
@@ -135,18 +145,20 @@ final class Retention {
 
     /** The backups of the cluster's current history, which a schedule counts. */
     List<Entry> current() {
-        return entries.stream().filter(its -> its.isComplete() && isCurrent(its)).toList();
+        return entries.stream().filter(backup -> backup.isComplete() && isCurrent(backup)).toList();
     }
 
     List<Entry> foreign() {
-        return entries.stream().filter(its -> its.isComplete() && !own.contains(its)).toList();
+        return entries.stream()
+                .filter(backup -> backup.isComplete() && !own.contains(backup))
+                .toList();
     }
 
     /** The histories of the foreign backups that can be deleted without the current ones. */
     List<String> foreignHistories() {
         return foreign().stream()
                 .map(Entry::history)
-                .filter(its -> !its.equals(history()))
+                .filter(other -> !other.equals(history()))
                 .distinct()
                 .toList();
     }

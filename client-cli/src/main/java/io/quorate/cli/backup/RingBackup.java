@@ -1,6 +1,7 @@
 package io.quorate.cli.backup;
 
 import io.quorate.cli.base.Futures;
+import io.quorate.cli.base.Polling;
 import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
@@ -158,13 +159,15 @@ final class RingBackup {
 
     private Optional<MemberSnapshots> replicaWith(Token seen, List<MemberSnapshots> candidates) {
         long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
-        while (true) {
-            failures.clear();
-            Optional<MemberSnapshots> found =
-                    candidates.stream().filter(member -> holds(member, seen)).findFirst();
-            if (found.isPresent() || System.nanoTime() - end > 0) return found;
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        return Polling.untilDeadline(PAUSE_NANOS, end)
+                .await(
+                        () -> {
+                            failures.clear();
+                            return candidates.stream()
+                                    .filter(member -> holds(member, seen))
+                                    .findFirst();
+                        },
+                        Optional::isPresent);
     }
 
     private boolean holds(MemberSnapshots member, Token seen) {

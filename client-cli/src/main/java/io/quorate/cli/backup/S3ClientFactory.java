@@ -74,10 +74,12 @@ final class S3ClientFactory {
                 S3Client.builder()
                         .httpClient(http)
                         .overrideConfiguration(
-                                its ->
-                                        its.apiCallAttemptTimeout(REQUEST_TIME_MAX)
+                                configuration ->
+                                        configuration
+                                                .apiCallAttemptTimeout(REQUEST_TIME_MAX)
                                                 .addExecutionInterceptor(new ProxyNamer()))
-                        .serviceConfiguration(its -> its.chunkedEncodingEnabled(false))
+                        .serviceConfiguration(
+                                configuration -> configuration.chunkedEncodingEnabled(false))
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
         if (endpoint("S3").isPresent()) builder.forcePathStyle(true);
@@ -209,7 +211,9 @@ final class S3ClientFactory {
         var sts =
                 StsClient.builder()
                         .httpClient(http)
-                        .overrideConfiguration(its -> its.addExecutionInterceptor(new ProxyNamer()))
+                        .overrideConfiguration(
+                                configuration ->
+                                        configuration.addExecutionInterceptor(new ProxyNamer()))
                         .credentialsProvider(AnonymousCredentialsProvider.create());
         locate(sts, "STS");
         StsClient client = sts.build();

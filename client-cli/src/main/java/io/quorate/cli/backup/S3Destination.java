@@ -80,7 +80,7 @@ final class S3Destination implements Destination {
         long bytes = content.size();
         try {
             if (bytes > PART_BYTES_MIN) uploadInParts(key, content);
-            else s3.putObject(its -> its.bucket(bucket).key(key), body(content, 0, bytes));
+            else s3.putObject(request -> request.bucket(bucket).key(key), body(content, 0, bytes));
         } catch (SdkException | UncheckedIOException failed) {
             throw failure("write", name, failed);
         }
@@ -89,7 +89,7 @@ final class S3Destination implements Destination {
     private void uploadInParts(String key, ScratchFile content) throws IOException {
         long bytes = content.size();
         long partBytes = Math.max(PART_BYTES_MIN, Math.ceilDiv(bytes, PARTS_MAX));
-        String id = s3.createMultipartUpload(its -> its.bucket(bucket).key(key)).uploadId();
+        String id = s3.createMultipartUpload(request -> request.bucket(bucket).key(key)).uploadId();
         try {
             List<CompletedPart> parts = new ArrayList<>();
             for (long offset = 0; offset < bytes; offset += partBytes) {
@@ -100,8 +100,8 @@ final class S3Destination implements Destination {
                 parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             }
             s3.completeMultipartUpload(
-                    its ->
-                            its.bucket(bucket)
+                    request ->
+                            request.bucket(bucket)
                                     .key(key)
                                     .uploadId(id)
                                     .multipartUpload(all -> all.parts(parts)));
@@ -109,7 +109,7 @@ final class S3Destination implements Destination {
             // The SDK sends nothing from an interrupted thread, and the parts would cost money.
             var _ = Thread.interrupted();
             try {
-                s3.abortMultipartUpload(its -> its.bucket(bucket).key(key).uploadId(id));
+                s3.abortMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(id));
             } catch (SdkException | UncheckedIOException again) {
                 failed.addSuppressed(again);
             }
@@ -124,7 +124,7 @@ final class S3Destination implements Destination {
 
     @Override
     public void download(String name, OutputStream out) throws IOException {
-        try (var in = s3.getObject(its -> its.bucket(bucket).key(prefix + name))) {
+        try (var in = s3.getObject(request -> request.bucket(bucket).key(prefix + name))) {
             long bytes = in.transferTo(out);
             // The JDK takes a closed connection for the end, which would look like a damaged file.
             if (Optional.ofNullable(in.response().contentLength()).orElse(bytes) != bytes)
@@ -137,7 +137,7 @@ final class S3Destination implements Destination {
     @Override
     public void delete(String name) throws IOException {
         try {
-            s3.deleteObject(its -> its.bucket(bucket).key(prefix + name));
+            s3.deleteObject(request -> request.bucket(bucket).key(prefix + name));
         } catch (SdkException | UncheckedIOException failed) {
             throw failure("delete", name, failed);
         }

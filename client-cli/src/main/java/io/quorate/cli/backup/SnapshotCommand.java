@@ -237,7 +237,7 @@ public final class SnapshotCommand extends Subcommand {
 
     /**
      * Summarizes a backup. The file totals cover all groups. Each group has its own revision and
-     * log position; only those of group 1, the metadata group, are shown.
+     * log position; only those of group 1 are shown.
      */
     private String report(
             SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {

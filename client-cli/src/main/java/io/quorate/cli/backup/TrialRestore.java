@@ -41,7 +41,7 @@ record TrialRestore(
     /**
      * @param name what messages call the backup
      * @param flags the flags of kvd that the real restore will have
-     * @throws Refusal if kvd refuses the backup, or comes to no verdict
+     * @throws BackupError if kvd refuses the backup, or comes to no verdict
      */
     static TrialRestore run(
             KvctlCommand command, String name, Path backup, Path scratch, List<String> flags)
@@ -61,7 +61,8 @@ record TrialRestore(
         if (!refused.isEmpty()) {
             String why = refused.getFirst().replace("the snapshot " + path + " ", name + " ");
             boolean isNamed = why.startsWith(name + " ");
-            throw new Refusal("NOT_SOUND", isNamed ? why : name + " cannot be restored: " + why);
+            throw new BackupError(
+                    "NOT_SOUND", isNamed ? why : name + " cannot be restored: " + why);
         }
         List<String> errors = values(lines, "kvd");
         if ((code == KVD_USAGE && !errors.isEmpty()) || !values(lines, "flags").isEmpty())
@@ -71,23 +72,23 @@ record TrialRestore(
                         ? "kvd ended with exit code %s: %s"
                                 .formatted(code, String.join(" ", lines.stream().limit(5).toList()))
                         : errors.getFirst();
-        throw new Refusal(
-                Refusal.NOT_CHECKED,
+        throw new BackupError(
+                BackupError.NOT_CHECKED,
                 ("%s could not be checked: %s. The check unpacks the backup in %s; --temp-dir"
                                 + " names another place")
                         .formatted(name, why, scratch.toAbsolutePath().getParent()));
     }
 
     /** Without kvd, only the hashes can be checked. */
-    private static Refusal withoutKvd(String name, Path backup, Path kvd) throws IOException {
+    private static BackupError withoutKvd(String name, Path backup, Path kvd) throws IOException {
         Path first = BackupFrame.firstFile(backup);
         try (var in = new BufferedInputStream(Files.newInputStream(first))) {
             BackupFile.check(backup, in);
         } catch (SavedSnapshot.CorruptException why) {
-            return new Refusal("NOT_SOUND", name + ": " + why.getMessage());
+            return new BackupError("NOT_SOUND", name + ": " + why.getMessage());
         }
-        return new Refusal(
-                Refusal.NOT_CHECKED,
+        return new BackupError(
+                BackupError.NOT_CHECKED,
                 ("%s has the right hashes, but only kvd can check it as a restore would, and %s is"
                                 + " missing. Use the kvctl of a whole distribution. To restore"
                                 + " without the check, use 'kvctl backup fetch' and 'kvd"
@@ -121,7 +122,7 @@ record TrialRestore(
         List<String[]> saved =
                 values(lines, "member").stream().map(line -> line.split(",", -1)).toList();
         List<Member> members =
-                saved.stream().allMatch(its -> Address.isValid(its[1]))
+                saved.stream().allMatch(fields -> Address.isValid(fields[1]))
                         ? saved.stream().map(TrialRestore::member).toList()
                         : List.of();
         return new TrialRestore(

@@ -1,6 +1,7 @@
 package io.quorate.cli.backup;
 
 import io.quorate.cli.base.Futures;
+import io.quorate.cli.base.Polling;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Transactions;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Stops groups from starting cross-group transactions while a backup takes their snapshots. The
@@ -47,13 +47,8 @@ final class TxnPause implements AutoCloseable {
         this.groups = groups;
         this.paused = new TreeSet<>(groups);
         long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-        while (renew(duration) > 0) {
-            if (System.nanoTime() - end >= 0) {
-                isDrained = false;
-                return;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        if (!Polling.untilDeadline(POLL_NANOS, end).await(() -> renew(duration) == 0))
+            isDrained = false;
     }
 
     /** Whether every group has confirmed the pause and has no open transaction left. */

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A command that calls the cluster. It opens a client, and runs with it. */
@@ -157,12 +156,10 @@ public abstract class Subcommand extends KvctlCommand {
      * deadline first.
      */
     protected final boolean pollUntil(BooleanSupplier condition, long deadlineNanos) {
-        while (!wasInterrupted()) {
-            if (condition.getAsBoolean()) return true;
-            if (System.nanoTime() + POLL_NANOS - deadlineNanos > 0) return false;
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return false;
+        return !wasInterrupted()
+                && Polling.untilDeadline(POLL_NANOS, deadlineNanos)
+                        .interruptedWith(this)
+                        .await(condition);
     }
 
     /** The exact bytes of a command-line argument, such as a key. */

@@ -177,7 +177,8 @@ public final class BenchCommand extends Subcommand {
     private static boolean keepsSiblings(KvClient there, String name) {
         if (there.siblings(bytes(KvTarget.key(0))).header().quorum().isEmpty()) return false;
         Optional<Ring> ring = there.keyspaces().describe(name).keyspace().ring();
-        return ring.filter(its -> its.conflict() == QuorumSettings.Conflict.SIBLINGS).isPresent();
+        return ring.filter(eachRing -> eachRing.conflict() == QuorumSettings.Conflict.SIBLINGS)
+                .isPresent();
     }
 
     /** Puts every key once. Returns the exit code, and says on standard error what failed. */

@@ -81,12 +81,13 @@ record CertificateDirectory(Path root) {
     }
 
     /** Writes the subject's key and certificates, and returns their directory. */
-    Path write(Subject subject, Credential its) throws IOException, GeneralSecurityException {
+    Path write(Subject subject, Credential credential)
+            throws IOException, GeneralSecurityException {
         Path directory = root.resolve(subject.name());
         create(directory);
         replace(directory.resolve(CA), PemFile.read(root.resolve(CA)).text(), PUBLIC);
-        replace(directory.resolve(KEY), pem("PRIVATE KEY", its.key().getEncoded()), SECRET);
-        String certificate = pem("CERTIFICATE", its.certificate().getEncoded());
+        replace(directory.resolve(KEY), pem("PRIVATE KEY", credential.key().getEncoded()), SECRET);
+        String certificate = pem("CERTIFICATE", credential.certificate().getEncoded());
         replace(directory.resolve(CERTIFICATE), certificate, PUBLIC);
         return directory;
     }

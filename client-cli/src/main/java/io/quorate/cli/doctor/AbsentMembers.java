@@ -42,16 +42,17 @@ final class AbsentMembers {
         String why =
                 Stream.concat(
                                 facts.failures().stream()
-                                        .map(its -> its.address() + ": " + its.why()),
-                                facts.answers().stream().map(its -> its.id() + " knows no members"))
+                                        .map(failure -> failure.address() + ": " + failure.why()),
+                                facts.answers().stream()
+                                        .map(answer -> answer.id() + " knows no members"))
                         .collect(Collectors.joining("; "));
         var lost = new TreeSet<>(facts.gone());
         lost.addAll(facts.wiped());
         facts.answers().stream()
-                .filter(its -> its.facts().getUnconfirmed())
-                .forEach(its -> lost.add(its.id()));
+                .filter(answer -> answer.facts().getUnconfirmed())
+                .forEach(answer -> lost.add(answer.id()));
         facts.inspected().stream()
-                .filter(its -> Census.isEmpty(its) || cluster.census.isDamaged(its))
+                .filter(report -> Census.isEmpty(report) || cluster.census.isDamaged(report))
                 .map(PartialFacts::idOf)
                 .forEach(lost::add);
         // Nodes that only wait to be added are no lost cluster.
@@ -224,9 +225,11 @@ final class AbsentMembers {
         List<Node> up = cluster.where(Node::isUp);
         return !up.isEmpty()
                 && up.stream()
-                        .flatMap(its -> its.facts().getStatus().getMembersList().stream())
+                        .flatMap(eachNode -> eachNode.facts().getStatus().getMembersList().stream())
                         .noneMatch(
-                                its -> its.getId().equals(node.id()) && its.getIncarnation() != 0);
+                                member ->
+                                        member.getId().equals(node.id())
+                                                && member.getIncarnation() != 0);
     }
 
     private static Step declareGone(ClusterView cluster, List<String> ids, List<Step> following) {
@@ -239,7 +242,8 @@ final class AbsentMembers {
                                 String.join(",", facts.gone()),
                                 "--endpoints",
                                 String.join(",", facts.endpoints())));
-        facts.backups().ifPresent(its -> Collections.addAll(argv, "--backups", its.destination()));
+        facts.backups()
+                .ifPresent(backups -> Collections.addAll(argv, "--backups", backups.destination()));
         facts.reportFiles()
                 .forEach(file -> Collections.addAll(argv, "--inspected", file.toString()));
         List<Loss> losses = new ArrayList<>();
@@ -343,7 +347,7 @@ final class AbsentMembers {
                         && Stream.concat(
                                         cluster.groups.stream().map(GroupState::holders),
                                         cluster.rings.stream().map(RingState::holders))
-                                .anyMatch(its -> its.contains(node.id()));
+                                .anyMatch(holders -> holders.contains(node.id()));
         if (isNeeded || cluster.neededFormerMembers().contains(node.id())) return Optional.empty();
         if (hasForked(cluster, node)) return Optional.of(forked(cluster, node));
         if (!cluster.groups(group -> group.formerHolders().contains(node)).isEmpty())

@@ -28,10 +28,10 @@ final class Census {
                     .thenComparingLong(GroupReplicaFacts::getLastIndex);
 
     private static final Comparator<MemberFacts> BY_KNOWLEDGE =
-            Comparator.comparing((MemberFacts its) -> !its.getRemoved())
+            Comparator.comparing((MemberFacts member) -> !member.getRemoved())
                     .thenComparingLong(Node::epochOf)
-                    .thenComparing(its -> its.getGroups(0), BY_LOG)
-                    .thenComparing(its -> its.getStatus().getRole() == Role.LEADER);
+                    .thenComparing(member -> member.getGroups(0), BY_LOG)
+                    .thenComparing(member -> member.getStatus().getRole() == Role.LEADER);
 
     private static final Set<StartObstacleKind> DAMAGE =
             EnumSet.of(
@@ -53,28 +53,28 @@ final class Census {
                         .findFirst();
         for (Facts.Answer answer : facts.answers()) {
             if (answer.clusterId() != cluster.orElse(answer.clusterId())) continue;
-            MemberFacts its =
+            MemberFacts member =
                     answer.facts().hasDirectory()
                             ? answer.facts()
                             : PartialFacts.ofStatus(answer.facts().getStatus());
-            answers.put(answer.id(), new Facts.Answer(answer.address(), its));
+            answers.put(answer.id(), new Facts.Answer(answer.address(), member));
         }
         facts.inspected().forEach(report -> inspected.put(PartialFacts.idOf(report), report));
         reference =
                 best(answers.values().stream()
-                                .filter(its -> !isRefused(its.id()))
+                                .filter(answer -> !isRefused(answer.id()))
                                 .map(Facts.Answer::facts))
                         .or(
                                 () ->
                                         best(
                                                 inspected.values().stream()
-                                                        .filter(its -> !isEmpty(its))
+                                                        .filter(report -> !isEmpty(report))
                                                         .map(PartialFacts::ofDirectory)))
                         .orElse(MemberFacts.getDefaultInstance());
     }
 
     private static Optional<MemberFacts> best(Stream<MemberFacts> all) {
-        return all.filter(its -> its.getStatus().getMembersCount() > 0).max(BY_KNOWLEDGE);
+        return all.filter(member -> member.getStatus().getMembersCount() > 0).max(BY_KNOWLEDGE);
     }
 
     /** The facts of the node that knows the membership best; the default instance if none does. */
@@ -124,7 +124,9 @@ final class Census {
                                                 .findFirst())
                         .orElse("");
         Optional<Facts.Failure> failure =
-                facts.failures().stream().filter(its -> its.address().equals(address)).findAny();
+                facts.failures().stream()
+                        .filter(eachFailure -> eachFailure.address().equals(address))
+                        .findAny();
         MemberFacts none = MemberFacts.getDefaultInstance();
         if (isRefused(id)
                 || (answer == null && facts.wiped().contains(id))
@@ -157,30 +159,32 @@ final class Census {
     }
 
     private static boolean is(Optional<Facts.Failure> failure, Facts.Failure.Kind kind) {
-        return failure.filter(its -> its.kind() == kind).isPresent();
+        return failure.filter(eachFailure -> eachFailure.kind() == kind).isPresent();
     }
 
     private Optional<String> otherNodeAt(String address) {
         return facts.answers().stream()
-                .filter(its -> its.address().equals(Optional.of(address)))
+                .filter(answer -> answer.address().equals(Optional.of(address)))
                 .map(
-                        its ->
+                        answer ->
                                 "%s of cluster %016x answers at its address"
-                                        .formatted(its.id(), its.clusterId()))
+                                        .formatted(answer.id(), answer.clusterId()))
                 .findAny();
     }
 
     /** A member as each node that has answered lists it. */
     private Stream<Member> views(String id) {
         return answers.values().stream()
-                .flatMap(its -> its.facts().getStatus().getMembersList().stream())
-                .filter(its -> its.getId().equals(id));
+                .flatMap(answer -> answer.facts().getStatus().getMembersList().stream())
+                .filter(member -> member.getId().equals(id));
     }
 
     private boolean isConnected(String id) {
         return views(id)
                 .anyMatch(
-                        its -> its.getConnected() && its.getLiveness() == Liveness.LIVENESS_ALIVE);
+                        member ->
+                                member.getConnected()
+                                        && member.getLiveness() == Liveness.LIVENESS_ALIVE);
     }
 
     /** Whether another node refuses this one's disk, and this one has no established disk. */
@@ -189,7 +193,7 @@ final class Census {
                 answers.containsKey(id) && !answers.get(id).facts().getUnconfirmed();
         return !isEstablished
                 && answers.values().stream()
-                        .anyMatch(its -> its.facts().getWipedMembersList().contains(id));
+                        .anyMatch(answer -> answer.facts().getWipedMembersList().contains(id));
     }
 
     private static boolean hasOtherDisk(Member member, Facts.Answer answer) {
@@ -197,9 +201,10 @@ final class Census {
                 && answer.facts().getUnconfirmed()
                 && answer.facts().getStatus().getMembersList().stream()
                         .anyMatch(
-                                its ->
-                                        its.getId().equals(member.getId())
-                                                && its.getIncarnation() != member.getIncarnation());
+                                eachMember ->
+                                        eachMember.getId().equals(member.getId())
+                                                && eachMember.getIncarnation()
+                                                        != member.getIncarnation());
     }
 
     /** Whether a directory holds nothing of what its member had. */
@@ -213,7 +218,7 @@ final class Census {
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)
             return report.getObstaclesList().stream()
-                    .allMatch(its -> DAMAGE.contains(its.getKind()));
+                    .allMatch(obstacle -> DAMAGE.contains(obstacle.getKind()));
         return answers.isEmpty() && hasDamagedFirstStore(report);
     }
 

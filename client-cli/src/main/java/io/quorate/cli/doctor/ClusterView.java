@@ -48,9 +48,10 @@ final class ClusterView {
                         .filter(MemberFacts::hasDirectory)
                         .max(
                                 Comparator.comparingLong(Node::epochOf)
-                                        .thenComparingLong(its -> its.getDirectory().getVersion())
                                         .thenComparingLong(
-                                                its -> its.getStatus().getAppliedIndex()))
+                                                member -> member.getDirectory().getVersion())
+                                        .thenComparingLong(
+                                                member -> member.getStatus().getAppliedIndex()))
                         .map(MemberFacts::getDirectory)
                         .orElse(DirectoryFacts.getDefaultInstance());
         if (status.getMembersCount() == 0) return;
@@ -83,9 +84,9 @@ final class ClusterView {
     Optional<DirectoryReport> reportOn(Node node) {
         return facts.inspected().stream()
                 .filter(
-                        its ->
+                        report ->
                                 node.is(Node.State.DAMAGED)
-                                        && PartialFacts.idOf(its).equals(node.id()))
+                                        && PartialFacts.idOf(report).equals(node.id()))
                 .findAny();
     }
 

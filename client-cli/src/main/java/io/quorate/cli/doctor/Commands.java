@@ -45,7 +45,7 @@ record Commands(ClusterView cluster) {
         List<String> known =
                 members.stream()
                         .map(Node::address)
-                        .filter(its -> !its.isEmpty())
+                        .filter(address -> !address.isEmpty())
                         .distinct()
                         .toList();
         List<String> reached = known.stream().filter(cluster.facts::hasAnswerAt).toList();
@@ -65,7 +65,7 @@ record Commands(ClusterView cluster) {
     Action export(GroupState group, Node source) {
         String name = group.location.getKeyspace();
         var words = new ArrayList<>(List.of("export", file(group), "--keyspace", name, "--stale"));
-        group.partition().ifPresent(its -> Collections.addAll(words, "--partition", its));
+        group.partition().ifPresent(number -> Collections.addAll(words, "--partition", number));
         return kvctl(List.of(source), words);
     }
 
@@ -93,7 +93,7 @@ record Commands(ClusterView cluster) {
     }
 
     private String file(GroupState group) {
-        String partition = group.partition().map(its -> "-" + its).orElse("");
+        String partition = group.partition().map(number -> "-" + number).orElse("");
         return file(group.location.getKeyspace() + partition, "jsonl");
     }
 
@@ -118,7 +118,7 @@ record Commands(ClusterView cluster) {
         List<String> announced =
                 cluster.where(Node::isUp).stream()
                         .map(Commands::announcedAddress)
-                        .filter(its -> !its.isEmpty())
+                        .filter(address -> !address.isEmpty())
                         .distinct()
                         .toList();
         String members =

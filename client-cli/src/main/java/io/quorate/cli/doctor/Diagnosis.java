@@ -100,33 +100,35 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     private static List<Finding> ordered(List<Finding> findings) {
         Optional<Finding> first =
                 findings.stream()
-                        .filter(its -> PREREQUISITES.contains(its.kind()))
-                        .min(Comparator.comparingInt(its -> PREREQUISITES.indexOf(its.kind())));
+                        .filter(finding -> PREREQUISITES.contains(finding.kind()))
+                        .min(
+                                Comparator.comparingInt(
+                                        finding -> PREREQUISITES.indexOf(finding.kind())));
         if (first.isPresent())
             return findings.stream()
                     .map(
-                            its ->
-                                    its.isFault() && !LOCAL.contains(its.kind())
-                                            ? its.withSteps(first.get().steps())
-                                            : its)
+                            finding ->
+                                    finding.isFault() && !LOCAL.contains(finding.kind())
+                                            ? finding.withSteps(first.get().steps())
+                                            : finding)
                     .toList();
         Optional<Finding> tooFew =
                 findings.stream()
-                        .filter(its -> its.kind() == Finding.Kind.TOO_FEW_MEMBERS)
+                        .filter(finding -> finding.kind() == Finding.Kind.TOO_FEW_MEMBERS)
                         .findAny();
         // Waiting may not end a fault while another one needs the operator.
         return findings.stream()
                 .map(
-                        its ->
-                                its.kind() == Finding.Kind.TOO_FEW_COPIES && tooFew.isPresent()
-                                        ? its.withSteps(tooFew.get().steps())
-                                        : its)
+                        finding ->
+                                finding.kind() == Finding.Kind.TOO_FEW_COPIES && tooFew.isPresent()
+                                        ? finding.withSteps(tooFew.get().steps())
+                                        : finding)
                 .sorted(
-                        Comparator.comparing((Finding its) -> !its.isFault())
+                        Comparator.comparing((Finding finding) -> !finding.isFault())
                                 .thenComparing(
-                                        its ->
-                                                its.isFault()
-                                                        && its.steps().getFirst().kind()
+                                        finding ->
+                                                finding.isFault()
+                                                        && finding.steps().getFirst().kind()
                                                                 == Step.Kind.WAIT))
                 .toList();
     }

@@ -23,10 +23,11 @@ final class DiagnosisText {
         text.addMembers(diagnosis.cluster());
         text.addFindings(
                 diagnosis.findings().stream()
-                        .filter(its -> diagnosis.isHealthy() || !its.canWait())
+                        .filter(finding -> diagnosis.isHealthy() || !finding.canWait())
                         .toList());
         if (diagnosis.isHealthy())
-            Restores.describe(diagnosis.cluster()).ifPresent(its -> text.addParagraph("", its));
+            Restores.describe(diagnosis.cluster())
+                    .ifPresent(description -> text.addParagraph("", description));
         if (diagnosis.cluster().facts.backups().isEmpty() && diagnosis.losesData())
             text.lines.add("If you have backups, add --backups DEST first: one may keep more.");
         text.lines.add(

@@ -27,9 +27,11 @@ record Divisions(ClusterView cluster, GroupState group) {
         List<List<String>> states = states();
         Optional<String> chosen =
                 group.replicas().values().stream()
-                        .max(Comparator.comparingLong(its -> its.getGroup().getAppliedIndex()))
+                        .max(
+                                Comparator.comparingLong(
+                                        replica -> replica.getGroup().getAppliedIndex()))
                         .map(GroupReplicaFacts::getChosenMember)
-                        .filter(id -> states.stream().anyMatch(its -> its.contains(id)));
+                        .filter(id -> states.stream().anyMatch(holders -> holders.contains(id)));
         List<Step> steps;
         if (chosen.isPresent()) steps = List.of(spread(chosen.get(), states));
         else if (states.stream().anyMatch(this::isMajority))
@@ -44,7 +46,7 @@ record Divisions(ClusterView cluster, GroupState group) {
         }
         String sides =
                 states.stream()
-                        .map(its -> String.join(", ", its))
+                        .map(holders -> String.join(", ", holders))
                         .collect(Collectors.joining(" against "));
         return new Finding(
                 Finding.Kind.DIVISION,
@@ -63,7 +65,10 @@ record Divisions(ClusterView cluster, GroupState group) {
     private List<List<String>> states() {
         Map<ByteString, List<String>> byDigest = new LinkedHashMap<>();
         for (String id :
-                group.where(its -> !its.getCorrupt() && its.getGroup().getAppliedIndex() > 0)) {
+                group.where(
+                        replica ->
+                                !replica.getCorrupt()
+                                        && replica.getGroup().getAppliedIndex() > 0)) {
             if (cluster.isMember(id))
                 byDigest.computeIfAbsent(
                                 group.replicas().get(id).getDigest(), _ -> new ArrayList<>())
@@ -82,7 +87,7 @@ record Divisions(ClusterView cluster, GroupState group) {
     private boolean mayStillChange(List<String> ids) {
         long last =
                 group.replicas().values().stream()
-                        .mapToLong(its -> its.getGroup().getAppliedIndex())
+                        .mapToLong(replica -> replica.getGroup().getAppliedIndex())
                         .max()
                         .orElseThrow();
         long term =
@@ -95,10 +100,10 @@ record Divisions(ClusterView cluster, GroupState group) {
         return ids.stream()
                 .map(group.replicas()::get)
                 .allMatch(
-                        its ->
-                                its.getGroup().getAppliedIndex() < last
-                                        && its.getLastTerm() == term
-                                        && !group.isBehind(its));
+                        replica ->
+                                replica.getGroup().getAppliedIndex() < last
+                                        && replica.getLastTerm() == term
+                                        && !group.isBehind(replica));
     }
 
     private boolean isMajority(List<String> ids) {
@@ -134,7 +139,7 @@ record Divisions(ClusterView cluster, GroupState group) {
     /** The next step that gives the chosen state a majority. */
     private Step spread(String chosen, List<List<String>> states) {
         List<String> agreeing =
-                states.stream().filter(its -> its.contains(chosen)).findAny().orElseThrow();
+                states.stream().filter(holders -> holders.contains(chosen)).findAny().orElseThrow();
         List<String> differing =
                 group.voters().stream().filter(id -> !agreeing.contains(id)).toList();
         boolean isUnderWay =

@@ -114,7 +114,7 @@ final class FactCollector {
 
     private boolean isKnown(String id) {
         return answers.values().stream()
-                .anyMatch(its -> its.id().equals(id) && its.facts().hasDirectory());
+                .anyMatch(answer -> answer.id().equals(id) && answer.facts().hasDirectory());
     }
 
     private void ask(String address) {
@@ -209,7 +209,7 @@ final class FactCollector {
      */
     private void requireAccess() {
         boolean isAccepted =
-                answers.values().stream().anyMatch(its -> !its.facts().getUnconfirmed());
+                answers.values().stream().anyMatch(answer -> !answer.facts().getUnconfirmed());
         for (KvException why : errors.values()) {
             if (why.reason() == Reason.PERMISSION_DENIED
                     || (!isAccepted && kindOf(why) == Facts.Failure.Kind.DENIED)) throw why;

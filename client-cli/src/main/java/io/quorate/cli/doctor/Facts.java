@@ -79,11 +79,11 @@ record Facts(
 
     /** The nodes that say that they have lost their data directories. */
     List<String> wiped() {
-        return failures.stream().flatMap(its -> its.wipedNode().stream()).toList();
+        return failures.stream().flatMap(failure -> failure.wipedNode().stream()).toList();
     }
 
     boolean hasAnswerAt(String address) {
-        return answers.stream().anyMatch(its -> its.address().equals(Optional.of(address)));
+        return answers.stream().anyMatch(answer -> answer.address().equals(Optional.of(address)));
     }
 
     boolean isFromEndpoint(Answer answer) {

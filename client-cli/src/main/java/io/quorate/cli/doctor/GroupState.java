@@ -37,11 +37,11 @@ final class GroupState {
         this.keyspaces = keyspaces;
         for (Node node : cluster.where(cluster::takesPart)) {
             if (!location.getLost())
-                node.replica(number()).ifPresent(its -> replicas.put(node.id(), its));
+                node.replica(number()).ifPresent(replica -> replicas.put(node.id(), replica));
         }
         latest =
                 replicas.values().stream()
-                        .filter(its -> its.getGroup().getVotersCount() > 0)
+                        .filter(replica -> replica.getGroup().getVotersCount() > 0)
                         .max(Census.BY_LOG)
                         .map(GroupReplicaFacts::getGroup)
                         .orElseGet(this::plannedMembership);
@@ -68,7 +68,7 @@ final class GroupState {
     /** The number of the group's partition, from 0 on; empty if it has a whole keyspace. */
     Optional<String> partition() {
         if (!location.getPartition()) return Optional.empty();
-        int index = cluster.groups(its -> its.keyspaces.equals(keyspaces)).indexOf(this);
+        int index = cluster.groups(group -> group.keyspaces.equals(keyspaces)).indexOf(this);
         return Optional.of(Integer.toString(index));
     }
 
@@ -107,12 +107,12 @@ final class GroupState {
     }
 
     Optional<String> leader() {
-        return where(its -> its.getGroup().getRole() == Role.LEADER).stream()
+        return where(replica -> replica.getGroup().getRole() == Role.LEADER).stream()
                 .max(Comparator.comparingLong(id -> replicas.get(id).getGroup().getTerm()))
                 .or(
                         () ->
                                 replicas.values().stream()
-                                        .map(its -> its.getGroup().getLeader())
+                                        .map(replica -> replica.getGroup().getLeader())
                                         .filter(this::runsUnseen)
                                         .findAny());
     }
@@ -184,7 +184,8 @@ final class GroupState {
         if (location.getLost()) return true;
         if (holders().stream().anyMatch(this::runsUnseen)) return false;
         // The target of a move is no holder yet, but may have the data.
-        if (!where(its -> !its.getCorrupt() && its.getLastIndex() > 0).isEmpty()) return false;
+        if (!where(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0).isEmpty())
+            return false;
         return !where(GroupReplicaFacts::getCorrupt).isEmpty()
                 || holders().stream()
                         .noneMatch(id -> cluster.node(id).filter(cluster::takesPart).isPresent());
@@ -214,19 +215,24 @@ final class GroupState {
 
     private static boolean hasIntact(Node node, int group) {
         return node.replica(group)
-                .filter(its -> !its.getCorrupt() && its.getGroup().getAppliedIndex() > 0)
+                .filter(
+                        replica ->
+                                !replica.getCorrupt() && replica.getGroup().getAppliedIndex() > 0)
                 .isPresent();
     }
 
     boolean sharesTransactionsWith(GroupState other) {
-        return !where(its -> its.getTransactionPartnersList().contains(other.number())).isEmpty();
+        return !where(replica -> replica.getTransactionPartnersList().contains(other.number()))
+                .isEmpty();
     }
 
     /** Whether a replica lacks more than the writes that are in flight. */
     boolean isBehind(GroupReplicaFacts replica) {
         Group own = replica.getGroup();
         long revision =
-                leader().map(replicas()::get).map(its -> its.getGroup().getRevision()).orElse(0L);
+                leader().map(replicas()::get)
+                        .map(facts -> facts.getGroup().getRevision())
+                        .orElse(0L);
         return replica.getBehind()
                 || own.getLeader().isEmpty()
                 || own.getRole() == Role.OUTSIDER
@@ -235,17 +241,18 @@ final class GroupState {
 
     /** The latest state decides: a replica that lags or was removed may not know of the end. */
     boolean isDivided() {
-        return where(its -> !its.getCorrupt()).stream()
+        return where(replica -> !replica.getCorrupt()).stream()
                 .filter(cluster::isMember)
                 .map(replicas::get)
-                .max(Comparator.comparingLong(its -> its.getGroup().getAppliedIndex()))
+                .max(Comparator.comparingLong(replica -> replica.getGroup().getAppliedIndex()))
                 .filter(GroupReplicaFacts::getDivided)
                 .isPresent();
     }
 
     /** A store that did not open asks those that it hears from, and only a voter campaigns. */
     private boolean hasIntactVoter() {
-        return !hasNoCopy() && !Collections.disjoint(voters(), where(its -> !its.getCorrupt()));
+        return !hasNoCopy()
+                && !Collections.disjoint(voters(), where(replica -> !replica.getCorrupt()));
     }
 
     List<Loss> losses(Loss.Extent extent, long changes) {

@@ -43,11 +43,12 @@ final class InputCheck {
                 "the endpoints are of several clusters: "
                         + byCluster.entrySet().stream()
                                 .map(
-                                        its ->
+                                        entry ->
                                                 "%016x has %s"
                                                         .formatted(
-                                                                its.getKey(),
-                                                                String.join(", ", its.getValue())))
+                                                                entry.getKey(),
+                                                                String.join(
+                                                                        ", ", entry.getValue())))
                                 .collect(Collectors.joining("; "))
                         + ". Name those of one");
     }
@@ -64,18 +65,19 @@ final class InputCheck {
     private static Optional<String> whyNotGone(ClusterView cluster, String id) {
         if (cluster.facts.inspected().stream()
                 .anyMatch(
-                        its ->
-                                PartialFacts.idOf(its).equals(id)
-                                        && !Census.isEmpty(its)
-                                        && its.getGroupsCount() > 0
-                                        && (its.getWouldStart() || its.getCanBeSoleSurvivor())))
+                        report ->
+                                PartialFacts.idOf(report).equals(id)
+                                        && !Census.isEmpty(report)
+                                        && report.getGroupsCount() > 0
+                                        && (report.getWouldStart()
+                                                || report.getCanBeSoleSurvivor())))
             return Optional.of(
                     "--gone names "
                             + id
                             + ", but its report shows a directory that still has data");
         Optional<Node> node = cluster.node(id);
         if (node.isPresent())
-            return node.filter(its -> its.isUp() || its.is(Node.State.UNREACHABLE))
+            return node.filter(eachNode -> eachNode.isUp() || eachNode.is(Node.State.UNREACHABLE))
                     .map(
                             _ ->
                                     "--gone names "
@@ -110,7 +112,7 @@ final class InputCheck {
                             .formatted(subject, report.getClusterId(), own));
         // A node without a log knows only the first members.
         if (!cluster.hasLog()
-                && report.getGroupsList().stream().allMatch(its -> its.getLastIndex() == 0))
+                && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();
         boolean isKnown =
                 cluster.node(id).isPresent() || cluster.status.getRemovedIdsList().contains(id);

@@ -22,7 +22,7 @@ final class LostData {
     static List<Finding> of(ClusterView cluster) {
         List<Finding> findings = new ArrayList<>();
         SortedMap<String, List<GroupState>> byKeyspace = new TreeMap<>();
-        for (GroupState group : cluster.groups(its -> !its.isFirst() && its.hasNoCopy())) {
+        for (GroupState group : cluster.groups(group -> !group.isFirst() && group.hasNoCopy())) {
             // A member that may come back is started first, and a lost one is first replaced.
             boolean isFinal =
                     group.holders().stream()
@@ -39,7 +39,8 @@ final class LostData {
                         .add(group);
         }
         byKeyspace.forEach((name, groups) -> findings.add(ofGroups(cluster, name, groups)));
-        for (RingState ring : cluster.rings(its -> its.awaitsRecovery() || its.waitsForLeavers())) {
+        for (RingState ring :
+                cluster.rings(ring -> ring.awaitsRecovery() || ring.waitsForLeavers())) {
             if (ring.replicas().stream()
                     .allMatch(id -> cluster.node(id).filter(Node::isUp).isPresent()))
                 findings.add(ofRing(cluster, ring));
@@ -55,7 +56,7 @@ final class LostData {
         GroupState group = groups.getFirst();
         List<String> damaged =
                 groups.stream()
-                        .flatMap(its -> its.where(GroupReplicaFacts::getCorrupt).stream())
+                        .flatMap(state -> state.where(GroupReplicaFacts::getCorrupt).stream())
                         .distinct()
                         .toList();
         String what =
@@ -66,8 +67,8 @@ final class LostData {
         // 'keyspace recover' gives up only stores with damaged files, and not wrong states.
         if (groups.stream()
                 .allMatch(
-                        its ->
-                                its.where(replica -> !isDamagedOrNew(replica.getGroup()))
+                        state ->
+                                state.where(replica -> !isDamagedOrNew(replica.getGroup()))
                                         .isEmpty())) {
             String rescue =
                     damaged.isEmpty()
@@ -77,7 +78,7 @@ final class LostData {
                                     + " later keys by their --prefix, after another restart.";
             Restores.ofKeyspace(cluster, group, recover(cluster, name))
                     .ifPresent(step -> steps.add(step.withSummary(step.summary() + rescue)));
-            if (groups.stream().anyMatch(its -> !its.formerHolders().isEmpty())) {
+            if (groups.stream().anyMatch(state -> !state.formerHolders().isEmpty())) {
                 boolean backupHasMore =
                         group.formerHolders().stream()
                                 .limit(1)
@@ -152,7 +153,7 @@ final class LostData {
                         .map(GroupState::number)
                         .toList();
         for (DirectoryReport report : cluster.facts.inspected()) {
-            if (report.getGroupsList().stream().anyMatch(its -> lost.contains(its.getGroup())))
+            if (report.getGroupsList().stream().anyMatch(group -> lost.contains(group.getGroup())))
                 text.append(
                         " The disk of %s has a replica: first start that node, and ask again."
                                 .formatted(PartialFacts.idOf(report)));

@@ -167,10 +167,10 @@ final class LostMajority {
                 && node.facts().getGroupsList().stream()
                         .filter(LostMajority::isDamaged)
                         .allMatch(
-                                its ->
-                                        its.getGroup().getDamaged()
-                                                && !its.getUnopened()
-                                                && its.getGroup().getRole() != Role.MENDING);
+                                replica ->
+                                        replica.getGroup().getDamaged()
+                                                && !replica.getUnopened()
+                                                && replica.getGroup().getRole() != Role.MENDING);
     }
 
     /** The recovery or promotion by which some members of a site can go on, if there is one. */
@@ -196,9 +196,9 @@ final class LostMajority {
         if (node.is(Node.State.DAMAGED))
             return cluster.facts.inspected().stream()
                     .anyMatch(
-                            its ->
-                                    PartialFacts.idOf(its).equals(node.id())
-                                            && its.getCanBeSoleSurvivor());
+                            report ->
+                                    PartialFacts.idOf(report).equals(node.id())
+                                            && report.getCanBeSoleSurvivor());
         boolean isPlaced =
                 !cluster.groups(GroupState::isPlaced).isEmpty()
                         || (cluster.directory.getUsesPlacement() && !cluster.rings.isEmpty());
@@ -210,7 +210,7 @@ final class LostMajority {
                                         .anyMatch(Survivors::hasLostEntries)))
                 && node.facts().getStatus().getMembersCount() > 0
                 && node.replica(Groups.FIRST)
-                        .filter(its -> !its.getCorrupt() && its.getLastIndex() > 0)
+                        .filter(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0)
                         .isPresent();
     }
 }

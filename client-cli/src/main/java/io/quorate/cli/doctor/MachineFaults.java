@@ -159,7 +159,7 @@ final class MachineFaults {
     private static Optional<Finding> wrongClock(Node node) {
         ClockOffset clock =
                 node.facts().getStatus().getMembersList().stream()
-                        .filter(its -> its.getId().equals(node.id()))
+                        .filter(member -> member.getId().equals(node.id()))
                         .map(Member::getClock)
                         .findAny()
                         .orElse(ClockOffset.getDefaultInstance());
@@ -185,9 +185,10 @@ final class MachineFaults {
             List<String> missed =
                     node.facts().getStatus().getMembersList().stream()
                             .filter(
-                                    its ->
-                                            !its.getConnected()
-                                                    || its.getLiveness() == Liveness.LIVENESS_DEAD)
+                                    member ->
+                                            !member.getConnected()
+                                                    || member.getLiveness()
+                                                            == Liveness.LIVENESS_DEAD)
                             .map(Member::getId)
                             .filter(id -> cluster.node(id).filter(Node::isUp).isPresent())
                             .toList();

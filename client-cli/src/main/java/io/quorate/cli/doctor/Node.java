@@ -72,12 +72,14 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
 
     Optional<GroupReplicaFacts> replica(int group) {
         return facts.getGroupsList().stream()
-                .filter(its -> its.getGroup().getNumber() == group)
+                .filter(replica -> replica.getGroup().getNumber() == group)
                 .findAny();
     }
 
     Optional<RingReplicaFacts> ringReplica(int group) {
-        return facts.getRingsList().stream().filter(its -> its.getGroup() == group).findAny();
+        return facts.getRingsList().stream()
+                .filter(replica -> replica.getGroup() == group)
+                .findAny();
     }
 
     /** The latest epoch that a node has reached, in its state or in its log. */

@@ -107,7 +107,7 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
                 .filter(
                         id ->
                                 cluster.facts.answers().stream()
-                                        .noneMatch(its -> its.id().equals(id)))
+                                        .noneMatch(answer -> answer.id().equals(id)))
                 .distinct()
                 .toList();
     }

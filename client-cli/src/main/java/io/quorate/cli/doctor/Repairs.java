@@ -45,7 +45,7 @@ final class Repairs {
 
     /** A placed group or ring, as the leader of group 1 sees it. */
     static Optional<PlacedGroup> placed(ClusterView cluster, int group) {
-        return allPlaced(cluster).filter(its -> its.getNumber() == group).findAny();
+        return allPlaced(cluster).filter(placedGroup -> placedGroup.getNumber() == group).findAny();
     }
 
     /** Whether the leader of group 1 has yet to hear that a member is up and has disk space. */
@@ -66,9 +66,10 @@ final class Repairs {
     private static Stream<PlacedGroup> allPlaced(ClusterView cluster) {
         return placementAtLeader(cluster).stream()
                 .flatMap(
-                        its ->
+                        response ->
                                 Stream.concat(
-                                        its.getGroupsList().stream(), its.getRingsList().stream()));
+                                        response.getGroupsList().stream(),
+                                        response.getRingsList().stream()));
     }
 
     private void addWaiting(
@@ -122,9 +123,10 @@ final class Repairs {
                 group ->
                         group
                                 .where(
-                                        its ->
-                                                its.getCorrupt()
-                                                        || its.getGroup().getRole() == Role.MENDING)
+                                        replica ->
+                                                replica.getCorrupt()
+                                                        || replica.getGroup().getRole()
+                                                                == Role.MENDING)
                                 .stream()
                                 .filter(cluster::isMember)
                                 .toList();
@@ -153,7 +155,8 @@ final class Repairs {
                                 node.is(Node.State.UP)
                                         && node.stays()
                                         && !node.facts().getFrozen());
-        Predicate<GroupReplicaFacts> lags = its -> !its.getCorrupt() && group.isBehind(its);
+        Predicate<GroupReplicaFacts> lags =
+                replica -> !replica.getCorrupt() && group.isBehind(replica);
         return members.stream()
                 .filter(node -> node.replica(group.number()).stream().allMatch(lags))
                 .map(Node::id)
@@ -247,8 +250,11 @@ final class Repairs {
         List<String> keyspaces = ClusterView.keyspaces(groups, rings);
         Optional<String> obstacle =
                 allPlaced(cluster)
-                        .filter(its -> its.hasObstacle() && keyspaces.contains(its.getKeyspace()))
-                        .map(its -> its.getObstacle().getWhy())
+                        .filter(
+                                group ->
+                                        group.hasObstacle()
+                                                && keyspaces.contains(group.getKeyspace()))
+                        .map(group -> group.getObstacle().getWhy())
                         .findFirst();
         var commands = new Commands(cluster);
         List<Step> steps = new ArrayList<>();
@@ -278,7 +284,7 @@ final class Repairs {
 
     private void addStuckMoves() {
         allPlaced(cluster)
-                .filter(its -> its.getMove().getAgeMs() > MOVE_AGE_MAX.toMillis())
+                .filter(group -> group.getMove().getAgeMs() > MOVE_AGE_MAX.toMillis())
                 .forEach(this::addStuckMove);
     }
 

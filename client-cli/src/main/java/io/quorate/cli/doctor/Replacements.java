@@ -75,15 +75,15 @@ final class Replacements {
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)
                 .filter(
-                        its ->
-                                its.getObstaclesCount() == 1
-                                        && its.getObstacles(0).getFile().equals("peers"))
+                        report ->
+                                report.getObstaclesCount() == 1
+                                        && report.getObstacles(0).getFile().equals("peers"))
                 .map(
-                        its ->
+                        report ->
                                 Step.manual(
                                         ("Move the file 'peers' out of %s, start %s,"
                                                         + " and ask again without its report.")
-                                                .formatted(its.getPath(), node.id()),
+                                                .formatted(report.getPath(), node.id()),
                                         List.of(node.id())));
     }
 
@@ -108,7 +108,7 @@ final class Replacements {
         List<Node> others = cluster.where(node -> cluster.takesPart(node) && !node.equals(old));
         for (RingState ring :
                 cluster.rings(
-                        its -> its.holders().contains(old.id()) || !its.leavers().isEmpty())) {
+                        ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
             // The leader also counts the copies that a ring lacks.
             forces |=

@@ -35,8 +35,8 @@ final class Restores {
         if (histories.isEmpty())
             return stored.newest()
                     .filter(
-                            its ->
-                                    its.source().stream()
+                            summary ->
+                                    summary.source().stream()
                                             .allMatch(
                                                     of ->
                                                             of.clusterId() == own
@@ -44,10 +44,12 @@ final class Restores {
                                                                             || of.lineage()
                                                                                     .isEmpty())));
         return stored.all().stream()
-                .filter(its -> its.source().filter(of -> precedes(of, cluster)).isPresent())
+                .filter(summary -> summary.source().filter(of -> precedes(of, cluster)).isPresent())
                 .sorted(
                         Comparator.comparingInt(
-                                its -> histories.indexOf(historyOf(its.source().orElseThrow()))))
+                                summary ->
+                                        histories.indexOf(
+                                                historyOf(summary.source().orElseThrow()))))
                 .reduce((_, later) -> later);
     }
 
@@ -98,8 +100,8 @@ final class Restores {
                         .flatMap(node -> node.facts().getGroupsList().stream())
                         .collect(
                                 Collectors.toMap(
-                                        its -> its.getGroup().getNumber(),
-                                        its -> changesBeyond(cluster, its),
+                                        replica -> replica.getGroup().getNumber(),
+                                        replica -> changesBeyond(cluster, replica),
                                         Math::min))
                         .values()
                         .stream()
@@ -113,7 +115,7 @@ final class Restores {
     static Step ofCluster(ClusterView cluster) {
         Optional<StoredBackups.Summary> backup = choose(cluster);
         List<String> argv = new ArrayList<>(List.of("backup", "restore", destination(cluster)));
-        backup.ifPresent(its -> argv.addAll(flags(its)));
+        backup.ifPresent(summary -> argv.addAll(flags(summary)));
         if (cluster.status.getEngine().equals("paxos"))
             Collections.addAll(argv, "--engine", "paxos");
         cluster.facts.inspected().stream()
@@ -184,7 +186,7 @@ final class Restores {
                     return backup.get().revisions().containsKey(group)
                             && cluster.where(Node::isUp).stream()
                                     .flatMap(node -> node.ringReplica(group).stream())
-                                    .allMatch(its -> its.getKeys() == 0);
+                                    .allMatch(replica -> replica.getKeys() == 0);
                 });
     }
 
@@ -253,7 +255,7 @@ final class Restores {
         if (lacks(backup, group.number())) return group.losses(Loss.Extent.ALL, 0);
         long now =
                 group.replicas().values().stream()
-                        .mapToLong(its -> its.getGroup().getRevision())
+                        .mapToLong(replica -> replica.getGroup().getRevision())
                         .max()
                         .orElse(0);
         long changes =
@@ -268,7 +270,7 @@ final class Restores {
     /** Restores a keyspace of one group that has lost all its keys, if the backup has it. */
     static Optional<Step> ofKeyspace(ClusterView cluster, GroupState group, Action recover) {
         Optional<StoredBackups.Summary> backup =
-                choose(cluster).filter(its -> its.source().isPresent());
+                choose(cluster).filter(summary -> summary.source().isPresent());
         if (backup.isEmpty() || group.location.getPartition() || lacks(backup, group.number()))
             return Optional.empty();
         var commands = new Commands(cluster);

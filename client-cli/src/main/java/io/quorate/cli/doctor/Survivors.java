@@ -19,16 +19,16 @@ final class Survivors {
 
     /** Orders by the data that a reachable disk has, and that is lost all the same. */
     private static final Comparator<Survivors> BY_AVOIDABLE_LOSS =
-            Comparator.comparingInt((Survivors its) -> its.abandonedGroups)
-                    .thenComparingLong(its -> its.abandonedChanges)
-                    .thenComparingInt(its -> its.rescuedGroups.size());
+            Comparator.comparingInt((Survivors way) -> way.abandonedGroups)
+                    .thenComparingLong(way -> way.abandonedChanges)
+                    .thenComparingInt(way -> way.rescuedGroups.size());
 
     static final Comparator<Survivors> BEST_FIRST =
             BY_AVOIDABLE_LOSS
-                    .thenComparingInt(its -> its.losses.size())
-                    .thenComparing(its -> !its.site().equals(its.cluster.primarySite()))
-                    .thenComparingInt(its -> its.staleLogs)
-                    .thenComparingInt(its -> -its.kept.size());
+                    .thenComparingInt(way -> way.losses.size())
+                    .thenComparing(way -> !way.site().equals(way.cluster.primarySite()))
+                    .thenComparingInt(way -> way.staleLogs)
+                    .thenComparingInt(way -> -way.kept.size());
 
     private final ClusterView cluster;
     private final Step.Kind kind;
@@ -87,11 +87,11 @@ final class Survivors {
 
     /** Another standby site runs on during a recovery, so that the command can compare it. */
     boolean keepsRunning(Node node) {
-        String its = cluster.siteOf(node);
+        String nodeSite = cluster.siteOf(node);
         return node.isUp()
                 && !node.isVoter()
-                && !its.equals(site())
-                && !its.equals(cluster.primarySite());
+                && !nodeSite.equals(site())
+                && !nodeSite.equals(cluster.primarySite());
     }
 
     boolean keepsMoreThan(Survivors other) {
@@ -104,7 +104,8 @@ final class Survivors {
     }
 
     boolean hasIntactFirstGroup() {
-        return cluster.first().where(its -> !its.getCorrupt()).stream().anyMatch(this::keeps);
+        return cluster.first().where(replica -> !replica.getCorrupt()).stream()
+                .anyMatch(this::keeps);
     }
 
     private boolean keeps(String id) {
@@ -124,14 +125,14 @@ final class Survivors {
                             : source.isEmpty() && group.location.getLearnersCount() > 0;
         if (promotes()
                 && !dropsUncommitted()
-                && source.filter(its -> follows(group, its)).isPresent()) {
+                && source.filter(replica -> follows(group, replica)).isPresent()) {
             awaitsStandby = true;
             return;
         }
         if (source.isEmpty() && rescues(group)) return;
         if (source.isPresent() && leavesOutEveryIntactCopy(group)) abandonedGroups++;
         long changes = compareOthers(group, source.orElse(GroupReplicaFacts.getDefaultInstance()));
-        long inBackup = source.map(its -> Restores.changesBeyond(cluster, its)).orElse(0L);
+        long inBackup = source.map(replica -> Restores.changesBeyond(cluster, replica)).orElse(0L);
         boolean mayLack = group.hasWriteQuorum(id -> !keepsLogOf(group, id));
         boolean mayLackUnseen =
                 group.hasWriteQuorum(id -> !keepsLogOf(group, id) && !hasToldWholeLog(group, id));
@@ -169,7 +170,8 @@ final class Survivors {
 
     /** A damaged store can go on, but only an intact copy can repair it. */
     private boolean leavesOutEveryIntactCopy(GroupState group) {
-        List<String> intact = group.where(its -> !its.getCorrupt() && its.getLastIndex() > 0);
+        List<String> intact =
+                group.where(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0);
         return !intact.isEmpty() && intact.stream().noneMatch(this::keeps);
     }
 
@@ -194,7 +196,10 @@ final class Survivors {
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;
         for (String id :
-                group.where(its -> !its.getCorrupt() && Census.BY_LOG.compare(its, source) > 0)) {
+                group.where(
+                        replica ->
+                                !replica.getCorrupt()
+                                        && Census.BY_LOG.compare(replica, source) > 0)) {
             if (keeps(id)) continue;
             long changes = changesBeyond(source, group.replicas().get(id));
             staleLogs++;

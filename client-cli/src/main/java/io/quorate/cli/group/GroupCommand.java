@@ -125,7 +125,7 @@ public final class GroupCommand extends CommandGroup {
 
         private void printUnreachable(KvClient client, List<GroupView> listed) throws IOException {
             for (Placement.Group group : PlacedGroups.of(client)) {
-                if (listed.stream().anyMatch(its -> its.number() == group.number())) continue;
+                if (listed.stream().anyMatch(view -> view.number() == group.number())) continue;
                 if (group.isLost()) streams().line(PlacedGroups.whySilent(group));
                 else
                     streams()

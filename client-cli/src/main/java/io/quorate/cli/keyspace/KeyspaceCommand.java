@@ -131,7 +131,10 @@ public final class KeyspaceCommand extends CommandGroup {
         private boolean isInAnotherGroup(KvClient client) {
             return group.isPresent()
                     && client.keyspaces().list().keyspaces().stream()
-                            .anyMatch(its -> its.name().equals(name) && its.group() != group.get());
+                            .anyMatch(
+                                    keyspace ->
+                                            keyspace.name().equals(name)
+                                                    && keyspace.group() != group.get());
         }
 
         @Override

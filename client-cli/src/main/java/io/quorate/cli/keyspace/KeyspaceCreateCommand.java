@@ -126,7 +126,8 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
         if (tenant.hasOwner() && replication == Replication.quorum)
             throw usageError("a quorum keyspace cannot have an owner");
         if (partitions.isPresent()) rejectOptions("with --partitions", "--owner");
-        Optional<String> home = tenant.homeOfOwner(client).filter(its -> !its.equals(name));
+        Optional<String> home =
+                tenant.homeOfOwner(client).filter(existing -> !existing.equals(name));
         if (home.isPresent())
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceState made = create(client.keyspaces());

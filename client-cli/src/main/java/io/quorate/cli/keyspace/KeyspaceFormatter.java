@@ -91,9 +91,9 @@ final class KeyspaceFormatter {
         fields(json, state.keyspace());
         state.partitions()
                 .ifPresent(
-                        its ->
-                                json.field("partitions", its.all().size())
-                                        .field("partition_depth", its.depth()));
+                        partitions ->
+                                json.field("partitions", partitions.all().size())
+                                        .field("partition_depth", partitions.depth()));
         if (state.historyBytesMax() > 0)
             json.field("history_bytes", state.historyBytes())
                     .field("history_bytes_max", state.historyBytesMax());

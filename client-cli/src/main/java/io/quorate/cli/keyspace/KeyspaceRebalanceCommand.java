@@ -51,7 +51,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     protected int run(KvClient client) throws IOException {
         List<Keyspace> rings =
                 client.keyspaces().list().keyspaces().stream()
-                        .filter(its -> its.ring().isPresent())
+                        .filter(keyspace -> keyspace.ring().isPresent())
                         .toList();
         Map<String, String> zones =
                 zonesWithPlacement(client).orElseGet(() -> zonesOfVoters(client));

@@ -1,5 +1,6 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.cli.base.Polling;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
@@ -13,7 +14,6 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "recover",
@@ -63,14 +63,16 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
     /** Waits until the groups that have begun again answer. A member may not know that at once. */
     private void awaitService(KvClient client, List<Integer> groups) {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
-        while (!groups.isEmpty() && System.nanoTime() - deadline < 0) {
-            try {
-                client.keyspaces().describe(name);
-                return;
-            } catch (KvException why) {
-                if (why.reason() != Reason.KEYSPACE_LOST) return;
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
+        if (!groups.isEmpty())
+            Polling.untilDeadline(RETRY_NANOS, deadline).await(() -> !isStillLost(client));
+    }
+
+    private boolean isStillLost(KvClient client) {
+        try {
+            client.keyspaces().describe(name);
+            return false;
+        } catch (KvException why) {
+            return why.reason() == Reason.KEYSPACE_LOST;
         }
     }
 

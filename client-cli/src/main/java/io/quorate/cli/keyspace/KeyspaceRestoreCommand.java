@@ -184,7 +184,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                 + name
                                 + " began to load without this --revision-floor: delete it first");
         }
-        Optional<String> home = tenant.homeOfOwner(client).filter(its -> !its.equals(name));
+        Optional<String> home =
+                tenant.homeOfOwner(client).filter(eachExisting -> !eachExisting.equals(name));
         // A copy of the owner's home takes its place.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));

@@ -2,7 +2,6 @@ package io.quorate.cli.keyspace;
 
 import io.quorate.cli.backup.PrivateFiles;
 import io.quorate.cli.backup.SavedKeyspaceFormatter;
-import io.quorate.cli.base.Directories;
 import io.quorate.cli.base.TempFileName;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
@@ -81,13 +80,7 @@ final class KeyspaceSaveCommand extends NamedKeyspaceCommand {
             throw new IOException(why + "; nothing was saved", nowhere);
         }
         var saved = new AtomicReference<SavedKeyspace>();
-        try {
-            PrivateFiles.write(temp, out -> saved.set(keyspaces.save(name, out)));
-            Files.move(temp, file);
-        } finally {
-            PrivateFiles.delete(temp);
-        }
-        Directories.fsyncParentOf(file);
+        PrivateFiles.saveAs(file, temp, out -> saved.set(keyspaces.save(name, out)));
         return saved.get();
     }
 

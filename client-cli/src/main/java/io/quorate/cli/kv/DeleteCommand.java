@@ -107,7 +107,8 @@ public final class DeleteCommand extends WriteCommand {
             return deleteAll(store, all.distinct().toList());
         }
         if (!(unwanted instanceof Keys.Range range)) return report(store.delete(unwanted));
-        Optional<Partitioning> spanned = partitions().filter(its -> !its.areTogether(range));
+        Optional<Partitioning> spanned =
+                partitions().filter(partitioning -> !partitioning.areTogether(range));
         if (spanned.isPresent() && isAtomic)
             throw usageError(
                     "--atomic needs keys with one partition key:"
@@ -147,8 +148,7 @@ public final class DeleteCommand extends WriteCommand {
             Kv store, Keys.Range range, Partitioning partitions, AtomicLong count) {
         List<Header> headers = new ArrayList<>();
         for (int group : partitions.groups())
-            headers.add(
-                    inPartition(store, group, its -> deleteAtOnceOrInChunks(its, range, count)));
+            headers.add(inPartition(store, group, kv -> deleteAtOnceOrInChunks(kv, range, count)));
         Header last = headers.getLast();
         return new Header(
                 last.clusterId(),

@@ -136,7 +136,7 @@ public final class GetCommand extends ReadCommand {
 
     /** Keys with the same number can be read at one revision. */
     private int partitionOf(Bytes key) {
-        return isSeveral() ? partitions().map(its -> its.of(key)).orElse(0) : 0;
+        return isSeveral() ? partitions().map(partitioning -> partitioning.of(key)).orElse(0) : 0;
     }
 
     private boolean isSeveral() {

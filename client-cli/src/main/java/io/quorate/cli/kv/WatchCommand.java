@@ -228,7 +228,9 @@ public final class WatchCommand extends Subcommand {
 
     private void printProgress(WatchUpdate mark, Optional<Token> token) throws IOException {
         print(
-                mark.revision() + "\tPROGRESS" + token.map(its -> "\t" + its).orElse(""),
+                mark.revision()
+                        + "\tPROGRESS"
+                        + token.map(eachToken -> "\t" + eachToken).orElse(""),
                 json ->
                         field(
                                 begin(json, "progress", mark.revision()).field("node", mark.node()),
@@ -236,7 +238,7 @@ public final class WatchCommand extends Subcommand {
     }
 
     private static void field(Json json, Optional<Token> token) {
-        token.ifPresent(its -> json.field("token", its.toString()));
+        token.ifPresent(eachToken -> json.field("token", eachToken.toString()));
     }
 
     /** Prints a line that is not a change: {@code reset} or {@code live}. */

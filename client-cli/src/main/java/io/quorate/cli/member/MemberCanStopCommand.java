@@ -1,6 +1,7 @@
 package io.quorate.cli.member;
 
 import io.quorate.cli.base.Futures;
+import io.quorate.cli.base.Polling;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.client.CheckResult;
 import io.quorate.client.KvClient;
@@ -12,7 +13,6 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "can-stop",
@@ -52,12 +52,10 @@ final class MemberCanStopCommand extends Subcommand {
     @Override
     protected int run(KvClient client) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
-        CheckResult result = check(client);
-        while (waits && !isSafe(result) && System.nanoTime() + POLL_NANOS - deadline < 0) {
-            LockSupport.parkNanos(POLL_NANOS);
-            if (wasInterrupted()) break;
-            result = check(client);
-        }
+        CheckResult result =
+                Polling.untilDeadline(POLL_NANOS, deadline)
+                        .interruptedWith(this)
+                        .await(() -> check(client), answer -> !waits || isSafe(answer));
         String verdict = isSafe(result) ? " can stop." : " cannot stop now.";
         return new CheckReport(result, isSafe(result))
                 .print(this, String.join(", ", names) + verdict);

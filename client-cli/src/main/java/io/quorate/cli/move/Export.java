@@ -70,7 +70,10 @@ final class Export implements AutoCloseable {
                 isStale ? Optional.empty() : Optional.of(latest.keyspaces().state(keyspace));
         Optional<Partitioning> layout = client.keyspaces().partitioning(keyspace);
         partitions =
-                layout.filter(its -> partition.isEmpty() && !its.areTogether(Keys.prefix(prefix)));
+                layout.filter(
+                        partitioning ->
+                                partition.isEmpty()
+                                        && !partitioning.areTogether(Keys.prefix(prefix)));
         int count = layout.map(Partitioning::count).orElse(0);
         history =
                 state.isPresent()
@@ -79,7 +82,10 @@ final class Export implements AutoCloseable {
         hold =
                 isOfRing || count > 0 || isRevisionGiven
                         ? Optional.empty()
-                        : state.map(its -> latest.keyspaces().holdHistory(its.keyspace()))
+                        : state.map(
+                                        keyspaceState ->
+                                                latest.keyspaces()
+                                                        .holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
         // A hold keeps nothing from before it.
         if (hold.isPresent()) now = readHeader(prefix);
@@ -88,7 +94,7 @@ final class Export implements AutoCloseable {
                         cluster,
                         Optional.of(history),
                         keyspace,
-                        state.map(its -> its.keyspace().id()).orElse(0L),
+                        state.map(keyspaceState -> keyspaceState.keyspace().id()).orElse(0L),
                         count,
                         partition,
                         prefix,

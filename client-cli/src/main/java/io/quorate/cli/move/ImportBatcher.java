@@ -62,7 +62,7 @@ final class ImportBatcher {
             ImportPolicy policy,
             Optional<Partitioning> partitions,
             BiConsumer<Entry, KeyOutcome> settled) {
-        this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, client, its));
+        this.ring = policy.keyspace().ring().map(ring -> new RingWrites(client, client, ring));
         this.client = ring.isPresent() ? client : client.exactlyOnce();
         this.policy = policy;
         this.settled = settled;
@@ -157,7 +157,7 @@ final class ImportBatcher {
     }
 
     private int partitionOf(Entry entry) {
-        return partitions.map(its -> its.of(entry.key())).orElse(0);
+        return partitions.map(partitioning -> partitioning.of(entry.key())).orElse(0);
     }
 
     private ImportTransactions groupOf(Entry entry) {

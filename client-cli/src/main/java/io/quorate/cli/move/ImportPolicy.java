@@ -46,9 +46,9 @@ record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
             return KeyOutcome.SEVERAL_VALUES;
         KeyOutcome outcome = KeyOutcome.EXPIRED;
         for (Entry value : entry.values()) {
-            KeyOutcome its = ofValue(value);
-            if (its.isRefusal()) return its;
-            if (its == KeyOutcome.STORED) outcome = its;
+            KeyOutcome keyOutcome = ofValue(value);
+            if (keyOutcome.isRefusal()) return keyOutcome;
+            if (keyOutcome == KeyOutcome.STORED) outcome = keyOutcome;
         }
         return outcome;
     }

@@ -57,7 +57,7 @@ public final class RewindCommand extends MoveCommand {
             return refuse("UNSUPPORTED", "a quorum keyspace has no history: restore a backup");
         if (keyspace.group() != Groups.FIRST
                 && partitions(client)
-                        .filter(its -> !its.areTogether(Keys.prefix(prefix())))
+                        .filter(partitioning -> !partitioning.areTogether(Keys.prefix(prefix())))
                         .isPresent())
             return refuse(
                     "UNSUPPORTED",

@@ -38,12 +38,12 @@ final class RewindPlan implements Closeable {
     record Write(Bytes key, Optional<Bytes> value, long modRevision) {
 
         int bytes() {
-            return 2 * key.size() + value.map(its -> key.size() + its.size()).orElse(0);
+            return 2 * key.size() + value.map(present -> key.size() + present.size()).orElse(0);
         }
 
         /** A deep copy, so that the write does not keep a whole response buffer in memory. */
         private Write copy() {
-            Optional<Bytes> ownValue = value.map(its -> Bytes.wrap(its.toArray()));
+            Optional<Bytes> ownValue = value.map(present -> Bytes.wrap(present.toArray()));
             return new Write(Bytes.wrap(key.toArray()), ownValue, modRevision);
         }
 

@@ -44,7 +44,7 @@ final class SourceCheck {
             Optional<KeyValue> found = etcd.key(kv.key(), Math.max(oldest, revision));
             boolean mayHaveChanged =
                     revision < oldest
-                            && found.map(its -> its.modRevision() > revision).orElse(true);
+                            && found.map(entry -> entry.modRevision() > revision).orElse(true);
             if (mayHaveChanged) continue;
             if (!found.equals(Optional.of(kv))) return Verdict.OTHER;
             verdict = Verdict.SAME;

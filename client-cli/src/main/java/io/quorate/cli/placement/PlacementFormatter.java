@@ -99,19 +99,27 @@ final class PlacementFormatter {
     }
 
     private static String cell(Placement.Group group, String member) {
-        Optional<Placement.Move> move = group.move().filter(its -> !its.isCancelled());
-        if (move.filter(its -> its.to().equals(member)).isPresent()) return "+";
+        Optional<Placement.Move> move = group.move().filter(eachMove -> !eachMove.isCancelled());
+        if (move.filter(eachMove -> eachMove.to().equals(member)).isPresent()) return "+";
         if (!group.replicas().contains(member)) return ".";
         String follower = group.learners().contains(member) ? "s" : "o";
         String role = group.leader().equals(member) ? "L" : follower;
-        return move.filter(its -> its.from().equals(member)).isPresent() ? role + "-" : role;
+        return move.filter(eachMove -> eachMove.from().equals(member)).isPresent()
+                ? role + "-"
+                : role;
     }
 
     /** A line about what keeps a group from a move that it needs, or else about its open move. */
     static Optional<String> note(Placement.Group group) {
         String name = "group " + group.number();
         return group.obstacle()
-                .map(its -> name + " needs a move (" + its.reason() + "), but " + its.why())
+                .map(
+                        obstacle ->
+                                name
+                                        + " needs a move ("
+                                        + obstacle.reason()
+                                        + "), but "
+                                        + obstacle.why())
                 .or(
                         () ->
                                 group.move()
@@ -189,10 +197,10 @@ final class PlacementFormatter {
                                         .end());
         group.obstacle()
                 .ifPresent(
-                        its ->
+                        obstacle ->
                                 json.object("obstacle")
-                                        .field("reason", its.reason())
-                                        .field("why", its.why())
+                                        .field("reason", obstacle.reason())
+                                        .field("why", obstacle.why())
                                         .end());
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.cli.placement;
 
+import io.quorate.cli.base.Polling;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.base.WaitLimit;
 import io.quorate.client.KvClient;
@@ -10,8 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Waits for moves of replicas, and prints what holds them up. */
 public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit) {
@@ -22,18 +23,18 @@ public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit
     public Optional<Placement.Status> until(
             Function<Placement.Status, List<Placement.Group>> awaited) {
         Set<String> told = new HashSet<>();
-        do {
-            Optional<Placement.Status> status = status();
-            List<Placement.Group> groups = status.map(awaited).orElse(List.of());
-            if (status.isPresent() && groups.isEmpty()) return status;
-            groups.stream()
-                    .filter(group -> group.obstacle().isPresent() && !command.wantsJson())
-                    .flatMap(group -> PlacementFormatter.note(group).stream())
-                    .filter(told::add)
-                    .forEach(note -> command.streams().error(note + "."));
-            LockSupport.parkNanos(PAUSE_NANOS);
-        } while (!limit.isReached());
-        return Optional.empty();
+        Predicate<Placement.Status> isDone =
+                status -> {
+                    List<Placement.Group> groups = awaited.apply(status);
+                    groups.stream()
+                            .filter(group -> group.obstacle().isPresent() && !command.wantsJson())
+                            .flatMap(group -> PlacementFormatter.note(group).stream())
+                            .filter(told::add)
+                            .forEach(note -> command.streams().error(note + "."));
+                    return groups.isEmpty();
+                };
+        return new Polling(PAUSE_NANOS, limit::isReached)
+                .await(() -> status().filter(isDone), Optional::isPresent);
     }
 
     private Optional<Placement.Status> status() {

@@ -1,5 +1,6 @@
 package io.quorate.cli.standby;
 
+import io.quorate.cli.base.Polling;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -34,18 +34,19 @@ final class Promotions {
     static <T> Optional<T> await(
             Subcommand command, Duration timeout, Supplier<T> ask, Predicate<T> isDone) {
         long deadline = System.nanoTime() + TIMEOUT.plus(timeout).toNanos();
-        while (!command.wasInterrupted() && System.nanoTime() - deadline < 0) {
-            try {
-                T status = ask.get();
-                if (isDone.test(status)) return Optional.of(status);
-            } catch (KvException why) {
-                // Keep polling after any other error: during the change, members restart and refuse
-                // tokens of the old epoch.
-                if (why.reason() == Reason.PERMISSION_DENIED) throw why;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+        return Polling.untilDeadline(POLL_NANOS, deadline)
+                .interruptedWith(command)
+                .await(() -> answerOf(ask).filter(isDone), Optional::isPresent);
+    }
+
+    /** Empty after most errors: during the change, members restart and refuse older tokens. */
+    private static <T> Optional<T> answerOf(Supplier<T> ask) {
+        try {
+            return Optional.of(ask.get());
+        } catch (KvException why) {
+            if (why.reason() == Reason.PERMISSION_DENIED) throw why;
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     /**

@@ -125,7 +125,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
     }
 
     private Stream<Standby.Member> members(Standby.Status status) {
-        return status.site(site).stream().flatMap(its -> its.members().stream());
+        return status.site(site).stream().flatMap(site -> site.members().stream());
     }
 
     private void describe(Standby.PromotionReport report, Standby.Status status, Streams streams)

@@ -59,7 +59,8 @@ public record ClusterHealth(
         List<Placement.Group> placed =
                 serves || !areOnAll(groups, reachable) ? PlacedGroups.of(client) : List.of();
         for (Placement.Group group : placed) {
-            if (group.isLost() || groups.stream().noneMatch(its -> its.number() == group.number()))
+            if (group.isLost()
+                    || groups.stream().noneMatch(view -> view.number() == group.number()))
                 problems.add(PlacedGroups.whySilent(group));
         }
         for (GroupView group : groups) {
@@ -120,7 +121,7 @@ public record ClusterHealth(
         return " does not answer";
     }
 
-    /** The problems that the reachable members have in one group other than the metadata group. */
+    /** The problems that the reachable members have in one group other than group 1. */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();
         if (!group.hasLeader()) return List.of(name + " has no leader");

@@ -38,7 +38,7 @@ public final class PlacedGroups {
     /** The members that hold a group; empty if the group is on all members. */
     static Optional<List<String>> replicas(List<Placement.Group> placed, int group) {
         return placed.stream()
-                .filter(its -> its.number() == group)
+                .filter(eachGroup -> eachGroup.number() == group)
                 .findAny()
                 .map(Placement.Group::replicas);
     }

@@ -93,14 +93,14 @@ public final class PartitionWorkload implements AutoCloseable {
                         ? Optional.of("the last read failed, which shows lost writes")
                         : histories.stream()
                                         .allMatch(
-                                                its ->
-                                                        WorkloadRun.whyInconclusiveOf(its)
+                                                history ->
+                                                        WorkloadRun.whyInconclusiveOf(history)
                                                                 .isPresent())
                                 ? WorkloadRun.whyInconclusiveOf(histories.getFirst())
                                 : Optional.empty();
         return Finding.weakened(
                 verdicts.entrySet().stream()
-                        .map(its -> new Finding(its.getKey(), its.getValue()))
+                        .map(entry -> new Finding(entry.getKey(), entry.getValue()))
                         .toList(),
                 whyInconclusive);
     }

@@ -31,12 +31,12 @@ final class PartitionWorkloadRun extends WorkloadDriver<List<Finding>> {
     public List<Finding> run() {
         try {
             create(keyspace, this::createPartitioned);
-            try (var its =
+            try (var partitionWorkload =
                     new PartitionWorkload(
                             client, keyspace, settings.addresses(), settings.keys())) {
-                workload = Optional.of(its);
-                runClients(its::newClient);
-                return its.check();
+                workload = Optional.of(partitionWorkload);
+                runClients(partitionWorkload::newClient);
+                return partitionWorkload.check();
             }
         } finally {
             deleteKeyspaces();

@@ -68,7 +68,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     @Override
     public long soFar() {
         return recorder.size()
-                + dataTypes.stream().mapToLong(its -> its.workload.operations()).sum();
+                + dataTypes.stream().mapToLong(type -> type.workload.operations()).sum();
     }
 
     @Override
@@ -79,7 +79,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
             addDataType("sets", "sets merge", QuorumSettings.Conflict.SET, copies);
             runClients((number, random) -> newClient(number, copies, members, random));
             List<Finding> findings = new ArrayList<>(check(members, copies));
-            dataTypes.forEach(its -> findings.addAll(check(its, copies)));
+            dataTypes.forEach(type -> findings.addAll(check(type, copies)));
             return findings;
         } finally {
             deleteKeyspaces();
@@ -129,7 +129,8 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         }
         List<Finding> findings = new ArrayList<>();
         var verdicts = CausalCheck.of(recorder.history(), copies);
-        verdicts.forEach((promise, its) -> findings.add(new Finding(promise.toString(), its)));
+        verdicts.forEach(
+                (promise, verdict) -> findings.add(new Finding(promise.toString(), verdict)));
         findings.add(new Finding("replicas agree", agreement));
         if (!recorder.hasWritten()) return Finding.weakened(findings, NO_WRITE);
         return 2 * answered > copies ? findings : Finding.weakened(findings, NO_MAJORITY);

@@ -270,8 +270,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         for (int i = 0; i < names.size(); i++) {
             if (last.get(i).isCompletedExceptionally()) continue;
             if (i > 0 && !wantsJson()) streams().line("");
-            int its = conclude(names.get(i), settings.prefix(), last.get(i).join());
-            if (code == ExitCode.DONE || its == ExitCode.VIOLATED) code = its;
+            int exitCode = conclude(names.get(i), settings.prefix(), last.get(i).join());
+            if (code == ExitCode.DONE || exitCode == ExitCode.VIOLATED) code = exitCode;
         }
         var unread = all.stream().flatMap(rounds -> rounds.unread().stream()).distinct();
         unread.forEach(address -> printNote(address + " did not answer the last reads."));

@@ -30,7 +30,7 @@ final class RestorePlanTest {
                     List.of());
 
     /** The printed commands, without the flags of the first start. */
-    private static List<String> commands(TrialRestore trial, String line) throws Refusal {
+    private static List<String> commands(TrialRestore trial, String line) throws BackupError {
         Path file = Path.of("/b");
         String[] arguments = line.split(" ");
         var options = CommandLine.populateCommand(new NewClusterOptions(), arguments);
@@ -43,7 +43,7 @@ final class RestorePlanTest {
     }
 
     @Test
-    void theSavedMembersKeepTheirPlacesAndGetTlsForTheirUsers() throws Refusal {
+    void theSavedMembersKeepTheirPlacesAndGetTlsForTheirUsers() throws BackupError {
         String shared =
                 " --initial-cluster 'n1=e:7201,w1=[fd00::1]:7201' --initial-learners w1"
                         + " --standby-timeout 5s --cluster-name prod --engine paxos --data-dir /d";
@@ -61,7 +61,7 @@ final class RestorePlanTest {
     }
 
     @Test
-    void aStandbySiteThatIsRestoredAloneVotesAndWaitsForNoOtherSite() throws Refusal {
+    void aStandbySiteThatIsRestoredAloneVotesAndWaitsForNoOtherSite() throws BackupError {
         assertEquals(
                 List.of(
                         "kvd --id w1 --site west --initial-cluster w1=w:1 --data-dir /d"
@@ -70,7 +70,7 @@ final class RestorePlanTest {
     }
 
     @Test
-    void nodesOnLoopbackNeedNoTlsAndShareNoPortOrDirectory() throws Refusal {
+    void nodesOnLoopbackNeedNoTlsAndShareNoPortOrDirectory() throws BackupError {
         String members =
                 "--initial-cluster n1=localhost:7101,x=127.0.0.1:7302 --initial-learners x";
         assertEquals(
@@ -91,6 +91,6 @@ final class RestorePlanTest {
         var trial = new TrialRestore(8, false, Optional.empty(), List.of(), List.of());
         assertEquals(
                 "NO_MEMBERS",
-                assertThrows(Refusal.class, () -> commands(trial, "--engine raft")).reason());
+                assertThrows(BackupError.class, () -> commands(trial, "--engine raft")).reason());
     }
 }

@@ -14,9 +14,9 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * The leader of the metadata group gives each new history of the cluster a random id. The seed is
- * the id of the leader's data directory, which a wipe changes, and the time, in which two copies of
- * one directory differ.
+ * The leader of group 1 gives each new history of the cluster a random id. The seed is the id of
+ * the leader's data directory, which a wipe changes, and the time, in which two copies of one
+ * directory differ.
  */
 final class HistoryIdProposer {
 

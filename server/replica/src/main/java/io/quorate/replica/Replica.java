@@ -140,7 +140,7 @@ public final class Replica implements GroupReplica {
                 new ProposalQueue(engineView, state, quotas.leases(), logTime, ports.observer());
         this.historyPurger = new HistoryPurger(state, ports.states()::read, limits.history());
         this.reads = new ReadQueue(readServer, ports.observer());
-        // The metadata group always applies committed entries at once, because it holds the list of
+        // Group 1 always applies committed entries at once, because it holds the list of
         // keyspaces, and the other groups wait for that list.
         this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
         this.applier = new Applier(state, limits, applyDelay, reads::awaitsUnlock);
@@ -647,10 +647,10 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Flushes the store of group 1, the metadata group, after a permission change or a recovery. If
-     * the node restarts without a majority, quorum keyspaces check permissions against the flushed
-     * state alone, so a revoked permission could come back. And damage to the journal could undo
-     * the recovery, and bring the removed members back.
+     * Flushes the store of group 1, after a permission change or a recovery. If the node restarts
+     * without a majority, quorum keyspaces check permissions against the flushed state alone, so a
+     * revoked permission could come back. And damage to the journal could undo the recovery, and
+     * bring the removed members back.
      */
     private void flushRightsAndEpoch() {
         if (!group.isFirst()) return;

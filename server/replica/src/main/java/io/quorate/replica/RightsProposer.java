@@ -8,10 +8,10 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
 
 /**
- * Copies the users and permissions from group 1, the metadata group, into another group's log. That
- * group's leader proposes a copy as soon as its node sees a newer version in group 1. The copy goes
- * ahead of all queued commands. So a command is checked against permissions at least as new as
- * those that the node knew when the command arrived.
+ * Copies the users and permissions from group 1 into another group's log. That group's leader
+ * proposes a copy as soon as its node sees a newer version in group 1. The copy goes ahead of all
+ * queued commands. So a command is checked against permissions at least as new as those that the
+ * node knew when the command arrived.
  */
 final class RightsProposer {
 
@@ -35,7 +35,7 @@ final class RightsProposer {
 
     /**
      * If this node leads and its group's users and roles are outdated, queues a command that copies
-     * them from the metadata group (group 1).
+     * them from group 1.
      */
     void proposeIfDue(ProposalQueue writes) {
         long version = newest.version();

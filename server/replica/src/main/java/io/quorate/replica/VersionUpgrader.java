@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /**
  * Rolling upgrades: the leader raises the {@link ClusterVersion} as soon as every member, including
  * learners, is connected and supports a higher one. An absent member blocks the upgrade, because it
- * may return with an older release. Only the metadata group decides, because only its version keeps
- * nodes with older releases out of the cluster. The other groups adopt that version.
+ * may return with an older release. Only group 1 decides, because only its version keeps nodes with
+ * older releases out of the cluster. The other groups adopt that version.
  */
 final class VersionUpgrader {
 
@@ -41,8 +41,8 @@ final class VersionUpgrader {
     }
 
     /**
-     * The command that raises the cluster version, if this node leads the metadata group and all
-     * members support a higher version. Empty while such a command is in flight.
+     * The command that raises the cluster version, if this node leads group 1 and all members
+     * support a higher version. Empty while such a command is in flight.
      */
     Optional<Bytes> due() {
         if (!isDue()) return Optional.empty();

@@ -64,7 +64,7 @@ public final class DryRunDisk implements Disk, StateDisk {
     @Override
     public List<Name> list() {
         return entries.entrySet().stream()
-                .map(its -> new Name(its.getKey(), its.getValue().isFile()))
+                .map(entry -> new Name(entry.getKey(), entry.getValue().isFile()))
                 .toList();
     }
 

@@ -5,8 +5,8 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ReplicaStatus;
 
 /**
- * One consensus group, as this node sees it. {@code keyspace} is empty for the metadata group.
- * {@code storeBytes} is the size of the store's files and unflushed rows.
+ * One consensus group, as this node sees it. {@code keyspace} is empty for group 1. {@code
+ * storeBytes} is the size of the store's files and unflushed rows.
  */
 public record GroupSample(
         GroupId id,

@@ -55,10 +55,10 @@ public final class KeyspaceMetrics {
     public Optional<LoadStats> calls(String keyspace) {
         return Optional.ofNullable(tenants.get(keyspace))
                 .map(
-                        its ->
+                        tenant ->
                                 LoadStats.of(
-                                        (long) (its.succeeded.count() + its.failed.count()),
-                                        its.duration));
+                                        (long) (tenant.succeeded.count() + tenant.failed.count()),
+                                        tenant.duration));
     }
 
     /** Removes the series of deleted keyspaces. */

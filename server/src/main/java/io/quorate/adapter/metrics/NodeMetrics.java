@@ -126,11 +126,11 @@ public final class NodeMetrics implements AutoCloseable {
         meters.gauge(
                 "quorate.clock.offset.seconds",
                 "How far this node's clock is ahead of the members' median; NaN if unknown",
-                () -> offset.get().map(its -> its.middle() / 1e6).orElse(Double.NaN));
+                () -> offset.get().map(estimate -> estimate.middle() / 1e6).orElse(Double.NaN));
         meters.gauge(
                 "quorate.clock.error.seconds",
                 "How far the true offset may be from that",
-                () -> offset.get().map(its -> its.error() / 1e6).orElse(Double.NaN));
+                () -> offset.get().map(estimate -> estimate.error() / 1e6).orElse(Double.NaN));
     }
 
     /** Registers the gauge that warns when old revisions of keys take up too much disk space. */

@@ -78,8 +78,8 @@ public final class PeerMetrics implements PeerListener {
     public synchronized void members(Collection<NodeId> members) {
         for (NodeId gone : List.copyOf(peers.keySet())) {
             if (members.contains(gone)) continue;
-            OfPeer its = peers.remove(gone);
-            List.of(its.roundTrip, its.sentBytes, its.dropped).forEach(meters::remove);
+            OfPeer peer = peers.remove(gone);
+            List.of(peer.roundTrip, peer.sentBytes, peer.dropped).forEach(meters::remove);
         }
         for (NodeId member : members) {
             if (!member.equals(self)) peers.computeIfAbsent(member, this::register);

@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The metrics that are read from the {@link NodeSample} at each scrape. Roles and log positions
- * describe the metadata group (group 1); load figures are summed over all groups.
+ * describe group 1; load figures are summed over all groups.
  */
 record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
 
@@ -190,13 +190,18 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
                         "quorate.keyspace.",
                         () ->
                                 stats().keyspaces().stream()
-                                        .filter(its -> its.held().isPresent())
+                                        .filter(sample -> sample.held().isPresent())
                                         .toList(),
-                        its -> Tags.of("keyspace", its.name()));
-        held.gauge("keys", "Its live keys", its -> its.usage().keys());
-        held.gauge("bytes", "The size of its live keys and values", its -> its.usage().bytes());
-        held.gauge("keys.quota", "Its limit on keys; 0 for none", its -> its.limits().keysMax());
-        held.gauge("bytes.quota", "Its limit on bytes; 0 for none", its -> its.limits().bytesMax());
+                        sample -> Tags.of("keyspace", sample.name()));
+        held.gauge("keys", "Its live keys", sample -> sample.usage().keys());
+        held.gauge(
+                "bytes", "The size of its live keys and values", sample -> sample.usage().bytes());
+        held.gauge(
+                "keys.quota", "Its limit on keys; 0 for none", sample -> sample.limits().keysMax());
+        held.gauge(
+                "bytes.quota",
+                "Its limit on bytes; 0 for none",
+                sample -> sample.limits().bytesMax());
         held.gauge(
                 "history.bytes",
                 "The history that counts toward its limit",
@@ -204,7 +209,7 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         held.gauge(
                 "history.bytes.quota",
                 "Its limit on history; 0 for none",
-                its -> its.limits().historyBytesMax());
+                sample -> sample.limits().historyBytesMax());
     }
 
     private void topGroups() {

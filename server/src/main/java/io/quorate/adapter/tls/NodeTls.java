@@ -124,11 +124,13 @@ public final class NodeTls implements AutoCloseable {
                 (kind == FileKind.HTTP_CERTIFICATE ? ofHttp : own).map(CertificateStore::current);
         return switch (kind) {
             case CERTIFICATE, HTTP_CERTIFICATE -> now.map(TlsContext::expiry);
-            case CA -> now.flatMap(TlsContext::verifier).map(its -> its.nodes().firstExpiry());
+            case CA ->
+                    now.flatMap(TlsContext::verifier)
+                            .map(verifier -> verifier.nodes().firstExpiry());
             case CLIENT_CA ->
-                    now.filter(its -> its.files().clientCa().isPresent())
+                    now.filter(context -> context.files().clientCa().isPresent())
                             .flatMap(TlsContext::verifier)
-                            .map(its -> its.users().firstExpiry());
+                            .map(verifier -> verifier.users().firstExpiry());
         };
     }
 

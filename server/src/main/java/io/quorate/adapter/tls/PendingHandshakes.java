@@ -83,7 +83,8 @@ final class PendingHandshakes {
             }
             reading.fireChannelRead(message);
             while (bytes > BYTES_MAX) {
-                Entry largest = Collections.max(oldestFirst, comparingLong(its -> its.received));
+                Entry largest =
+                        Collections.max(oldestFirst, comparingLong(entry -> entry.received));
                 largest.fail(HandshakeFailure.EVICTED, "it has sent too much before its handshake");
             }
         }

@@ -189,7 +189,7 @@ public final class TlsPort {
                     context.pipeline().get(SslHandler.class).engine().getApplicationProtocol();
             Protocol protocol =
                     port.protocols().stream()
-                            .filter(its -> its.alpn().equals(chosen))
+                            .filter(eachProtocol -> eachProtocol.alpn().equals(chosen))
                             .findAny()
                             .orElse(port.protocols().getFirst());
             if (port != Port.PEER || identity.flatMap(Identity::node).isPresent()) entry.finish();

@@ -117,7 +117,7 @@ public final class InternalClient implements AutoCloseable {
             long timeoutMillis,
             Function<List<A>, T> decode) {
         secret.ifPresent(
-                its -> headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(its)));
+                value -> headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(value)));
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         var request =
                 new LocalClient.Request<>(
@@ -188,7 +188,7 @@ public final class InternalClient implements AutoCloseable {
         if (!keyspace.isEmpty()) headers.put(KeyspaceHeader.KEY, keyspace);
         locationOf
                 .apply(keyspace)
-                .ifPresent(its -> GroupHeader.addTo(headers, its.group().value()));
+                .ifPresent(location -> GroupHeader.addTo(headers, location.group().value()));
         return call(method, headers, message, KEYS_MILLIS_MAX, decode);
     }
 

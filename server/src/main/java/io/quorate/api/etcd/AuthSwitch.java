@@ -50,7 +50,7 @@ final class AuthSwitch {
      * where anonymous callers have the role root. It stays off if the change would fail anyway.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
-        return call.caughtUp().thenCompose(_ -> open(call, canSucceed));
+        return call.waits().caughtUp().thenCompose(_ -> open(call, canSucceed));
     }
 
     private static CompletableFuture<Void> open(EtcdCall call, Predicate<Accounts> canSucceed) {
@@ -63,7 +63,7 @@ final class AuthSwitch {
                         ErrorReason.PERMISSION_DENIED,
                         NOT_FIRST_USER);
         return EtcdErrors.recover(opened, ErrorReason.ACCOUNT_EXISTS, () -> null)
-                .thenCompose(_ -> call.caughtUp());
+                .thenCompose(_ -> call.waits().caughtUp());
     }
 
     static CompletableFuture<Etcd.AuthenticateResponse> authenticate(
@@ -75,7 +75,8 @@ final class AuthSwitch {
                         .setSliding(true)
                         .build();
         var response = Etcd.AuthenticateResponse.newBuilder();
-        CompletableFuture<Void> current = isOpen(call) ? call.caughtUp() : completedFuture(null);
+        CompletableFuture<Void> current =
+                isOpen(call) ? call.waits().caughtUp() : completedFuture(null);
         return current.thenCompose(
                         _ -> {
                             if (isOpen(call)) throw EtcdError.AUTH_OFF.exception();
@@ -94,7 +95,8 @@ final class AuthSwitch {
 
     /** Serves etcd's AuthEnable: revokes all roles of user "anonymous", so callers must sign in. */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
-        return call.caughtUp()
+        return call.waits()
+                .caughtUp()
                 .thenCompose(
                         _ -> {
                             boolean isOff = isOpen(call) || !accounts(call).isEnabled();

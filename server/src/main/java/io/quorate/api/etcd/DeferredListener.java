@@ -52,7 +52,7 @@ final class DeferredListener<Q> extends ServerCall.Listener<Q> {
 
     @Override
     public void onMessage(Q request) {
-        pass(its -> its.onMessage(request));
+        pass(listener -> listener.onMessage(request));
     }
 
     @Override

@@ -100,7 +100,7 @@ public final class EtcdApi {
     private final RenewalStreams renewals;
     private final BiFunction<EtcdGroup.Replica, Membership, EtcdNode> newNode;
     private final Map<String, Handler<?, ?>> handlers = new HashMap<>();
-    private volatile Optional<EtcdRouter> router = Optional.empty();
+    private volatile Optional<EtcdKeyspaces> keyspaces = Optional.empty();
 
     /**
      * @param version the version of etcd that members report
@@ -211,34 +211,34 @@ public final class EtcdApi {
         unary(AuthGrpc.getUserListMethod(), (call, _) -> EtcdAuth.listUsers(call));
         ofAccounts(
                 AuthGrpc.getUserDeleteMethod(),
-                (all, its) -> EtcdAuth.hasUser(all, its.getName()),
+                (all, request) -> EtcdAuth.hasUser(all, request.getName()),
                 EtcdAuth::deleteUser);
         ofAccounts(
                 AuthGrpc.getUserChangePasswordMethod(),
-                (all, its) -> EtcdAuth.hasUser(all, its.getName()),
+                (all, request) -> EtcdAuth.hasUser(all, request.getName()),
                 EtcdAuth::setPassword);
         ofAccounts(
                 AuthGrpc.getUserGrantRoleMethod(),
-                (all, its) -> EtcdAuth.hasUser(all, its.getUser()),
+                (all, request) -> EtcdAuth.hasUser(all, request.getUser()),
                 EtcdAuth::grantRole);
         ofAccounts(
                 AuthGrpc.getUserRevokeRoleMethod(),
-                (all, its) -> EtcdAuth.hasUser(all, its.getName()),
-                (call, its) -> EtcdAuth.revokeRole(call, its.getName(), its.getRole()));
+                (all, request) -> EtcdAuth.hasUser(all, request.getName()),
+                (call, request) -> EtcdAuth.revokeRole(call, request.getName(), request.getRole()));
         ofAccounts(AuthGrpc.getRoleAddMethod(), (_, _) -> true, EtcdAuth::addRole);
         unary(AuthGrpc.getRoleGetMethod(), EtcdAuth::getRole);
         unary(AuthGrpc.getRoleListMethod(), (call, _) -> EtcdAuth.listRoles(call));
         ofAccounts(
                 AuthGrpc.getRoleDeleteMethod(),
-                (all, its) -> all.roles().containsKey(its.getRole()),
+                (all, request) -> all.roles().containsKey(request.getRole()),
                 EtcdAuth::deleteRole);
         ofAccounts(
                 AuthGrpc.getRoleGrantPermissionMethod(),
-                (all, its) -> all.roles().containsKey(its.getName()),
+                (all, request) -> all.roles().containsKey(request.getName()),
                 EtcdAuth::grant);
         ofAccounts(
                 AuthGrpc.getRoleRevokePermissionMethod(),
-                (all, its) -> all.roles().containsKey(its.getRole()),
+                (all, request) -> all.roles().containsKey(request.getRole()),
                 EtcdAuth::revoke);
     }
 
@@ -249,17 +249,17 @@ public final class EtcdApi {
 
     /** Whether this member refuses etcd clients because it is still catching up. Thread-safe. */
     public boolean isCatchingUp() {
-        return router.filter(its -> its.ofDefault().availability().wasBehind()).isPresent();
+        return keyspaces.filter(all -> all.ofDefault().availability().wasBehind()).isPresent();
     }
 
     private boolean isExcluded() {
-        return router.filter(its -> its.ofDefault().first().isExcluded()).isPresent();
+        return keyspaces.filter(all -> all.ofDefault().first().isExcluded()).isPresent();
     }
 
-    /** Starts serving etcd calls. Call it once the local replica of the metadata group is open. */
+    /** Starts serving etcd calls. Call it once the local replica of group 1 is open. */
     public void serveFirst(EtcdGroup.Replica first, Membership membership) {
         EtcdNode node = newNode.apply(first, membership);
-        router = Optional.of(new EtcdRouter(node));
+        keyspaces = Optional.of(new EtcdKeyspaces(node));
         loop.execute(node.availability()::begin);
     }
 
@@ -267,19 +267,19 @@ public final class EtcdApi {
     public void serve(EtcdGroup.Replica replica) {
         var sync =
                 new RightsSync(loop, replica.mailbox()::post, System::nanoTime, Optional.empty());
-        EtcdRouter all = router.orElseThrow();
+        EtcdKeyspaces all = keyspaces.orElseThrow();
         all.add(new EtcdGroup(replica, sync, all.ofDefault().membership(), loop));
     }
 
     public void drop(GroupId group) {
-        router.ifPresent(all -> all.remove(group));
+        keyspaces.ifPresent(all -> all.remove(group));
     }
 
     /**
      * An interceptor for gRPC's health service, which answers a tenant's check for its own group.
      */
     public ServerInterceptor healthOfTenants() {
-        return new TenantHealth(() -> router, ports);
+        return new TenantHealth(() -> keyspaces, ports);
     }
 
     /**
@@ -310,16 +310,16 @@ public final class EtcdApi {
 
     private <Q, A> ServerCall.Listener<Q> accept(
             Port port, ServerCall<Q, A> client, Metadata headers, Handler<Q, A> handler) {
-        if (router.isEmpty()) return Responses.refuse(client, EtcdAvailability.turnedAway());
+        if (keyspaces.isEmpty()) return Responses.refuse(client, EtcdAvailability.turnedAway());
         if (!EtcdMethods.renewsLeases(client.getMethodDescriptor()))
-            return route(port, client, headers, handler);
-        var stream = renewals.open(client, router.get().ofDefault().first());
+            return resolveKeyspace(port, client, headers, handler);
+        var stream = renewals.open(client, keyspaces.get().ofDefault().first());
         Handler<Q, A> routed =
-                (call, its, _) -> {
+                (call, watchedCall, _) -> {
                     stream.routedTo(call.node());
-                    return handler.start(call, its, headers);
+                    return handler.start(call, watchedCall, headers);
                 };
-        return stream.start(watched -> route(port, watched, headers, routed));
+        return stream.start(watched -> resolveKeyspace(port, watched, headers, routed));
     }
 
     private static StatusRuntimeException unserved(MethodDescriptor<?, ?> method) {
@@ -334,13 +334,14 @@ public final class EtcdApi {
 
     /**
      * Registers a unary method that reads or writes keys. Each call first waits until this member
-     * may serve it: see {@link EtcdCall#isAdmitted}.
+     * may serve it: see {@link ReplicaWaits#isAdmitted}.
      */
     private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         unary(
                 method,
-                (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
+                (call, request) ->
+                        call.waits().isAdmitted().thenCompose(_ -> serve.apply(call, request)));
     }
 
     /** Like {@link #ofData}, for a read that needs no leader. */
@@ -349,7 +350,9 @@ public final class EtcdApi {
         unary(
                 method,
                 (call, request) ->
-                        call.isAdmittedLocally().thenCompose(_ -> serve.apply(call, request)));
+                        call.waits()
+                                .isAdmittedLocally()
+                                .thenCompose(_ -> serve.apply(call, request)));
     }
 
     /**
@@ -406,18 +409,18 @@ public final class EtcdApi {
     }
 
     /** Finds a call's keyspace, and then starts the call. */
-    private <Q, A> ServerCall.Listener<Q> route(
+    private <Q, A> ServerCall.Listener<Q> resolveKeyspace(
             Port port, ServerCall<Q, A> client, Metadata headers, Handler<Q, A> handler) {
-        EtcdNode ofDefault = router.orElseThrow().ofDefault();
+        EtcdNode ofDefault = keyspaces.orElseThrow().ofDefault();
         EtcdCaller caller = EtcdCaller.of(port, client, headers, ports);
-        if (router.get().isOfDefault(caller) || isExcluded())
+        if (keyspaces.get().isOfDefault(caller) || isExcluded())
             return start(ofDefault, caller, client, headers, handler);
         MethodDescriptor<Q, A> method = client.getMethodDescriptor();
-        CompletableFuture<EtcdNode> node = router.get().route(caller, method);
+        CompletableFuture<EtcdNode> node = keyspaces.get().resolve(caller, method);
         if (EtcdMethods.needsNoKeyspace(method))
             node = node.exceptionally(why -> withoutKeyspace(ofDefault, method, why));
         return DeferredListener.after(
-                node, client, its -> start(its, caller, client, headers, handler));
+                node, client, etcdNode -> start(etcdNode, caller, client, headers, handler));
     }
 
     /** A client may sign in and find members without a keyspace, but not those of a deleted one. */

@@ -263,13 +263,21 @@ final class EtcdAuth {
 
     static CompletableFuture<UserDescription> user(EtcdCall call, String name) {
         return users(call)
-                .thenApply(all -> all.stream().filter(its -> its.getName().equals(name)).findAny())
+                .thenApply(
+                        all ->
+                                all.stream()
+                                        .filter(description -> description.getName().equals(name))
+                                        .findAny())
                 .thenApply(found -> found.orElseThrow(EtcdError.USER_NOT_FOUND::exception));
     }
 
     private static CompletableFuture<List<RoleGrant>> grants(EtcdCall call, String role) {
         return roles(call)
-                .thenApply(all -> all.stream().filter(its -> its.getName().equals(role)).findAny())
+                .thenApply(
+                        all ->
+                                all.stream()
+                                        .filter(description -> description.getName().equals(role))
+                                        .findAny())
                 .thenApply(found -> found.orElseThrow(EtcdError.ROLE_NOT_FOUND::exception))
                 .thenApply(RoleDescription::getGrantsList);
     }
@@ -305,6 +313,6 @@ final class EtcdAuth {
                         ErrorReason.ACCOUNT_NOT_FOUND,
                         ErrorReason.USERS_OFF))
             done = EtcdErrors.replace(done, reason, ofName.status());
-        return done.thenCompose(its -> call.acknowledge(its.getHeader()));
+        return done.thenCompose(response -> call.acknowledge(response.getHeader()));
     }
 }

@@ -58,15 +58,15 @@ final class EtcdCluster {
         String scheme = call.isEncrypted() ? "https://" : "http://";
         var response = Etcd.MembersResponse.newBuilder().setHeader(call.header());
         for (Member member : members) {
-            var its =
+            var eachMember =
                     response.addMembersBuilder()
                             .setID(EtcdNode.memberId(member.getId()))
                             .setName(member.getId())
                             .setIsLearner(member.getLearner());
             if (!member.getPeerAddress().isEmpty())
-                its.addPeerURLs(scheme + member.getPeerAddress());
+                eachMember.addPeerURLs(scheme + member.getPeerAddress());
             if (!member.getClientAddress().isEmpty())
-                its.addClientURLs(scheme + member.getClientAddress());
+                eachMember.addClientURLs(scheme + member.getClientAddress());
         }
         return response.build();
     }

@@ -10,7 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.quorate.api.forward.ReplicaForwarder;
+import io.quorate.api.forward.Forwarder;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.CallerHeader;
 import io.quorate.call.ApiError;
@@ -57,7 +57,7 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
                     public void close(Status status, Metadata trailers) {
                         Status ofEtcd = translate(method, headers, meter, status, trailers);
                         var none = new Metadata();
-                        if (port != Port.CLIENTS) none.put(ReplicaForwarder.ANSWERED, "");
+                        if (port != Port.CLIENTS) none.put(Forwarder.ANSWERED, "");
                         super.close(ofEtcd, none);
                     }
                 };

@@ -44,13 +44,15 @@ final class EtcdKv {
             EtcdUnaryCall<Etcd.RangeRequest, Etcd.RangeResponse> unary, Etcd.RangeRequest request) {
         EtcdCall call = unary.call;
         RangeQuery query = RangeQuery.of(request);
-        if (query.isGet() && !query.isOfPast() && call.isAdmittedNow())
+        if (query.isGet() && !query.isOfPast() && call.waits().isAdmittedNow())
             new EtcdGet(unary, query).start(gets.get(call.client().port()));
         else unary.respondWith(admit(call, request).thenCompose(_ -> ranges.range(call, query)));
     }
 
     private static CompletableFuture<Void> admit(EtcdCall call, Etcd.RangeRequest request) {
-        return request.getSerializable() ? call.isAdmittedLocally() : call.isAdmitted();
+        return request.getSerializable()
+                ? call.waits().isAdmittedLocally()
+                : call.waits().isAdmitted();
     }
 
     CompletableFuture<Etcd.TxnResponse> txn(EtcdCall call, Etcd.TxnRequest request) {
@@ -74,7 +76,8 @@ final class EtcdKv {
                             var response = Etcd.PutResponse.newBuilder();
                             if (done.hasPrevious())
                                 response.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
-                            return call.applied(done.getHeader())
+                            return call.waits()
+                                    .applied(done.getHeader())
                                     .thenApply(header -> response.setHeader(header).build());
                         });
     }
@@ -105,7 +108,8 @@ final class EtcdKv {
                 done -> {
                     response.setDeleted(done.getDeleted())
                             .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
-                    return call.applied(done.getHeader())
+                    return call.waits()
+                            .applied(done.getHeader())
                             .thenApply(header -> response.setHeader(header).build());
                 });
     }
@@ -135,7 +139,8 @@ final class EtcdKv {
     private static CompletableFuture<Void> compacted(
             EtcdCall call, Etcd.CompactionRequest request) {
         var applied =
-                call.caughtUp()
+                call.waits()
+                        .caughtUp()
                         .exceptionallyCompose(_ -> failedFuture(EtcdError.TIMED_OUT.exception()));
         if (!request.getPhysical()) return applied;
         return applied.thenCompose(_ -> removed(call, request.getRevision()));

@@ -134,7 +134,7 @@ final class EtcdLeases {
     private static CompletableFuture<Etcd.LeaseTimeToLiveResponse.Builder> describeUnknown(
             EtcdCall call) {
         var response = Etcd.LeaseTimeToLiveResponse.newBuilder().setTTL(-1);
-        return call.caughtUp().thenApply(_ -> response.setHeader(call.header()));
+        return call.waits().caughtUp().thenApply(_ -> response.setHeader(call.header()));
     }
 
     /** Lists a lease's keys. The user needs the right to read each. */

@@ -86,7 +86,7 @@ final class EtcdLocks {
                 (caller, lease, created, millis) -> {
                     lock.setLease(lease).setCreateRevision(created).setWaitMs(millis);
                     return caller.ask(LocksGrpc.getLockMethod(), lock.build())
-                            .thenApply(its -> Place.of(its, lease));
+                            .thenApply(response -> Place.of(response, lease));
                 };
         return acquire(call, request.getLease(), attempt)
                 .thenApply(
@@ -107,7 +107,7 @@ final class EtcdLocks {
                 (caller, lease, created, millis) -> {
                     campaign.setLease(lease).setCreateRevision(created).setWaitMs(millis);
                     return caller.ask(ElectionsGrpc.getCampaignMethod(), campaign.build())
-                            .thenApply(its -> Place.of(its, lease));
+                            .thenApply(response -> Place.of(response, lease));
                 };
         return acquire(call, request.getLease(), attempt)
                 .thenApply(place -> elected(call, request.getName(), place));
@@ -184,7 +184,7 @@ final class EtcdLocks {
                     if (first.completeExceptionally(Status.CANCELLED.asRuntimeException()))
                         leave(call.detached(), place.fence());
                 });
-        var _ = call.applied(place.header()).whenComplete((_, _) -> first.complete(place));
+        var _ = call.waits().applied(place.header()).whenComplete((_, _) -> first.complete(place));
     }
 
     private static void leave(EtcdCall call, Fence place) {
@@ -224,7 +224,7 @@ final class EtcdLocks {
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)
-                .thenCompose(its -> call.acknowledge(its.getHeader()));
+                .thenCompose(response -> call.acknowledge(response.getHeader()));
     }
 
     static CompletableFuture<Etcd.HeaderResponse> resign(
@@ -274,8 +274,10 @@ final class EtcdLocks {
                     }
                 };
         var observer =
-                call.innerCall(ElectionsGrpc.getObserveMethod(), UnaryOperator.identity(), relay);
+                call.newInnerCall(
+                        ElectionsGrpc.getObserveMethod(), UnaryOperator.identity(), relay);
         responses.setOnReadyHandler(observer::ready);
-        observer.start(LeaderRequest.newBuilder().setName(request.getName()).build());
+        var leader = LeaderRequest.newBuilder().setName(request.getName()).build();
+        call.start(observer, EtcdMethods.spec(ElectionsGrpc.getObserveMethod()), leader);
     }
 }

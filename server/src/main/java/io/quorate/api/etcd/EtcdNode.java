@@ -14,8 +14,8 @@ import java.util.UUID;
 /**
  * This node as the etcd calls of one keyspace see it.
  *
- * @param first the metadata group, which has the users
- * @param group the keyspace's group; the metadata group if this node does not serve that
+ * @param first group 1, which has the users
+ * @param group the keyspace's group; group 1 if this node does not serve that
  */
 record EtcdNode(
         EventLoop loop,
@@ -30,10 +30,19 @@ record EtcdNode(
         String version) {
 
     /** This node for another keyspace. Each is a cluster of its own, with its own id. */
-    EtcdNode in(SelectedKeyspace other, EtcdGroup its) {
+    EtcdNode in(SelectedKeyspace other, EtcdGroup group) {
         long id = other.isDefault() ? clusterId : SplitMix64.mix(clusterId + other.id());
         return new EtcdNode(
-                loop, dispatcher, membership, first, its, other, responses, id, memberId, version);
+                loop,
+                dispatcher,
+                membership,
+                first,
+                group,
+                other,
+                responses,
+                id,
+                memberId,
+                version);
     }
 
     /** Whether this node serves the keyspace's group. If not, it forwards calls to a replica. */

@@ -42,7 +42,7 @@ final class EtcdRanges {
         // revision, even for a read at a past revision.
         CompletableFuture<Void> current =
                 query.isOfPast() && !query.request().getSerializable()
-                        ? call.caughtUp()
+                        ? call.waits().caughtUp()
                         : completedFuture(null);
         return current.thenCompose(_ -> readUncompacted(call, query, System.nanoTime()))
                 .thenApply(

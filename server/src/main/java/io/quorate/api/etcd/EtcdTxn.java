@@ -42,7 +42,8 @@ final class EtcdTxn {
     static CompletableFuture<Etcd.TxnResponse> run(
             EtcdCall call, EtcdRanges ranges, Etcd.TxnRequest txn) {
         var request = Etcd.RequestOp.newBuilder().setRequestTxn(txn).build();
-        var admitted = needsNoLeader(txn) ? call.isAdmittedLocally() : call.isAdmitted();
+        var admitted =
+                needsNoLeader(txn) ? call.waits().isAdmittedLocally() : call.waits().isAdmitted();
         return admitted.thenCompose(
                 _ -> new EtcdTxn(call, ranges, request).attempt(System.nanoTime()));
     }
@@ -68,7 +69,9 @@ final class EtcdTxn {
         TxnStep.Branch steps = TxnParser.parse(request);
         CompletableFuture<Void> read = completedFuture(null);
         for (TxnStep step : steps.all().toList())
-            read = read.thenCompose(_ -> resolve(step)).thenAccept(its -> resolved.put(step, its));
+            read =
+                    read.thenCompose(_ -> resolve(step))
+                            .thenAccept(txnStep -> resolved.put(step, txnStep));
         return read.thenCompose(_ -> commit(steps.map(this::replace), startNanos));
     }
 
@@ -172,9 +175,13 @@ final class EtcdTxn {
                             plan.finish(done);
                             if (!unchanged.isEmpty() && !plan.hasSucceeded(guard))
                                 return retry(startNanos);
-                            return call.applied(done.getHeader())
+                            return call.waits()
+                                    .applied(done.getHeader())
                                     .thenApply(
-                                            its -> plan.response(request).setHeader(its).build());
+                                            header ->
+                                                    plan.response(request)
+                                                            .setHeader(header)
+                                                            .build());
                         });
     }
 

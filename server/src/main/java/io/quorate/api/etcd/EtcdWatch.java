@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.InnerCalls;
 import io.quorate.api.LocalCall;
 import io.quorate.api.watch.WatchService;
 import io.quorate.call.EtcdError;
@@ -53,7 +54,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     /** The buffered events of a revision that has not fully arrived. */
     private final List<Mvcc.Event> held = new ArrayList<>();
 
-    private EtcdCall.InnerCall<WatchRequest, WatchResponse> inner;
+    private InnerCalls.InnerCall<WatchRequest, WatchResponse> inner;
     private WatchRequest innerRequest = WatchRequest.getDefaultInstance();
     private Runnable requestProgress = () -> {};
     private long heldBytes;
@@ -77,9 +78,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         this.inner = newInnerCall();
     }
 
-    private EtcdCall.InnerCall<WatchRequest, WatchResponse> newInnerCall() {
+    private InnerCalls.InnerCall<WatchRequest, WatchResponse> newInnerCall() {
         Consumer<Runnable> opened = trigger -> requestProgress = trigger;
-        return call.innerCall(
+        return call.newInnerCall(
                 WatchGrpc.getWatchMethod(),
                 context ->
                         context.withValues(
@@ -106,7 +107,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
             watch.addFilters(WatchFilter.NO_PUT);
         else if (leavesOutDeletes()) watch.addFilters(WatchFilter.NO_DELETE);
         innerRequest = watch.build();
-        inner.start(innerRequest);
+        call.start(inner, EtcdMethods.spec(WatchGrpc.getWatchMethod()), innerRequest);
     }
 
     /**
@@ -125,7 +126,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private void openAgain() {
         if (call.hasEnded()) return;
         inner = newInnerCall();
-        inner.start(innerRequest);
+        call.start(inner, EtcdMethods.spec(WatchGrpc.getWatchMethod()), innerRequest);
     }
 
     /** Whether the watch's start revision is above this member's current revision plus 1. */
@@ -195,9 +196,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
             if (event.getKv().getModRevision() < request.getStartRevision()
                     || (isDelete && leavesOutDeletes())) continue;
             var type = isDelete ? Mvcc.Event.EventType.DELETE : Mvcc.Event.EventType.PUT;
-            var its = Mvcc.Event.newBuilder().setType(type).setKv(EtcdKeys.toEtcd(event.getKv()));
-            if (event.hasPrevious()) its.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
-            held.add(its.build());
+            var eachEvent =
+                    Mvcc.Event.newBuilder().setType(type).setKv(EtcdKeys.toEtcd(event.getKv()));
+            if (event.hasPrevious()) eachEvent.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
+            held.add(eachEvent.build());
             bytes += size(held.getLast());
         }
         heldBytes += bytes;
@@ -265,7 +267,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         StatusRuntimeException why = failure.orElseGet(EtcdError.TIMED_OUT::exception);
         ErrorDetail detail = GrpcErrors.detailOf(why);
         if (waitsForElection(detail)) {
-            var _ = call.pause(EtcdCall.RETRY_MILLIS).thenRun(this::openAgain);
+            var _ = call.pause(RetryLoop.PAUSE_MILLIS).thenRun(this::openAgain);
             return;
         }
         stream.remove(this);

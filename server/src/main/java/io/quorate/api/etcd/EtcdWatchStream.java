@@ -95,7 +95,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (request.hasCreateRequest()) {
             isBusy = true;
             Etcd.WatchCreateRequest create = bounded(request.getCreateRequest());
-            var admitted = needsLeader ? call.isAdmitted() : call.isAdmittedLocally();
+            var admitted =
+                    needsLeader ? call.waits().isAdmitted() : call.waits().isAdmittedLocally();
             call.whenDone(admitted, responses, () -> create(create));
         } else if (request.hasCancelRequest()) {
             cancel(request.getCancelRequest().getWatchId());

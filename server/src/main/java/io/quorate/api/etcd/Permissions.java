@@ -53,8 +53,8 @@ final class Permissions {
     static List<RoleGrant> onKeys(List<RoleGrant> grants, ByteString key, ByteString end) {
         KeyRange keys = range(key, end);
         return grants.stream()
-                .filter(its -> its.getKeyspace().equals(Keyspaces.DEFAULT_NAME))
-                .filter(its -> keysOf(its).equals(keys))
+                .filter(grant -> grant.getKeyspace().equals(Keyspaces.DEFAULT_NAME))
+                .filter(grant -> keysOf(grant).equals(keys))
                 .toList();
     }
 
@@ -75,7 +75,7 @@ final class Permissions {
         }
         var byBytes = ByteString.unsignedLexicographicalComparator();
         return types.entrySet().stream()
-                .map(its -> permission(its.getKey()).setPermType(its.getValue()).build())
+                .map(entry -> permission(entry.getKey()).setPermType(entry.getValue()).build())
                 .sorted(Comparator.comparing(Etcd.Permission::getKey, byBytes))
                 .toList();
     }

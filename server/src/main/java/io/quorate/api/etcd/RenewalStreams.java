@@ -47,7 +47,7 @@ final class RenewalStreams {
         this.clock = clock;
     }
 
-    /** {@code first} is the metadata group. */
+    /** {@code first} is group 1. */
     <Q, A> RenewalCall<Q, A> open(ServerCall<Q, A> client, EtcdGroup first) {
         var stream = new RenewalCall<>(client, first);
         open.add(stream);
@@ -91,8 +91,8 @@ final class RenewalStreams {
             this.first = first;
         }
 
-        void routedTo(EtcdNode its) {
-            node = Optional.of(its);
+        void routedTo(EtcdNode etcdNode) {
+            node = Optional.of(etcdNode);
         }
 
         private Optional<StatusRuntimeException> whyEnd(long now) {
@@ -142,8 +142,8 @@ final class RenewalStreams {
             unanswered--;
             progressNanos = clock.getAsLong();
             if (response instanceof Etcd.LeaseKeepAliveResponse kept && kept.getTTL() > 0) {
-                long its = SECONDS.toNanos(kept.getTTL());
-                ttlNanos = Optional.of(Math.min(its, ttlNanos.orElse(its)));
+                long keptNanos = SECONDS.toNanos(kept.getTTL());
+                ttlNanos = Optional.of(Math.min(keptNanos, ttlNanos.orElse(keptNanos)));
             }
             super.sendMessage(response);
         }
@@ -166,7 +166,7 @@ final class RenewalStreams {
                 @Override
                 public void onMessage(Q request) {
                     if (unanswered++ == 0) progressNanos = clock.getAsLong();
-                    pass(its -> its.onMessage(request));
+                    pass(listener -> listener.onMessage(request));
                 }
 
                 @Override

@@ -60,7 +60,7 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /**
      * A forwarded stream never passes "no leader" on, because one replica may just have died or be
-     * starting. Its client opens it again, and {@link EtcdRouter} then waits for a leader.
+     * starting. Its client opens it again, and {@link EtcdKeyspaces} then waits for a leader.
      */
     private boolean isBrokenByReplica(Status status, Metadata trailers) {
         if (status.isOk()) return false;

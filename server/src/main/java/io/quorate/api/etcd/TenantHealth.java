@@ -17,15 +17,15 @@ import java.util.function.Supplier;
  * Answers a tenant's health check, and so etcd's {@code /health}, for its own group alone. Runs on
  * the event loop.
  */
-record TenantHealth(Supplier<Optional<EtcdRouter>> router, KeyspacePorts ports)
+record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts ports)
         implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (router.get().isEmpty() || call.getMethodDescriptor().getType() != MethodType.UNARY)
+        if (keyspaces.get().isEmpty() || call.getMethodDescriptor().getType() != MethodType.UNARY)
             return next.startCall(call, headers);
-        EtcdRouter tenants = router.get().get();
+        EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
         // A probe with a node's certificate has no home, and must not wait for group 1.
         if (tenants.isOfDefault(caller)

@@ -113,7 +113,7 @@ final class TenantThrottle {
         /** An admitted call has ended, or was cancelled while it waited. */
         void ended(Runnable call) {
             waiting.remove(call);
-            running = running.filter(its -> !its.equals(call));
+            running = running.filter(current -> !current.equals(call));
             release();
         }
 

@@ -40,8 +40,8 @@ final class TxnParser {
         return new TxnStep.Branch(
                 origin,
                 txn.getCompareList(),
-                txn.getSuccessList().stream().map(its -> step(its, listMax - longest)).toList(),
-                txn.getFailureList().stream().map(its -> step(its, listMax - longest)).toList());
+                txn.getSuccessList().stream().map(op -> step(op, listMax - longest)).toList(),
+                txn.getFailureList().stream().map(op -> step(op, listMax - longest)).toList());
     }
 
     static EtcdKeys keys(Etcd.Compare compare) {
@@ -80,7 +80,8 @@ final class TxnParser {
     private static void refuseDuplicates(List<TxnStep> steps) {
         List<TxnStep> earlier = new ArrayList<>();
         for (TxnStep step : steps) {
-            List<TxnStep> writes = step.all().filter(its -> its.written().isPresent()).toList();
+            List<TxnStep> writes =
+                    step.all().filter(txnStep -> txnStep.written().isPresent()).toList();
             for (TxnStep write : writes) {
                 EtcdKeys keys = write.written().orElseThrow();
                 for (TxnStep other : earlier) {

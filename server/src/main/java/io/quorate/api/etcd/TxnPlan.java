@@ -85,7 +85,9 @@ final class TxnPlan {
                         .flatMap(step -> step.written().stream())
                         .toList();
         Stream<EtcdKeys> compared =
-                branch.branches().flatMap(its -> its.compares().stream()).map(TxnParser::keys);
+                branch.branches()
+                        .flatMap(eachBranch -> eachBranch.compares().stream())
+                        .map(TxnParser::keys);
         return branch.all().anyMatch(TxnStep.Failing.class::isInstance)
                 || compared.anyMatch(keys -> written.stream().anyMatch(keys::overlaps));
     }
@@ -214,9 +216,10 @@ final class TxnPlan {
     }
 
     private static boolean hasChanged(TxnResult result) {
-        for (TxnOperationResult its : result.getResultsList()) {
-            if (its.hasPut() || its.getDelete().getDeleted() > 0) return true;
-            if (its.hasTxn() && hasChanged(its.getTxn())) return true;
+        for (TxnOperationResult operationResult : result.getResultsList()) {
+            if (operationResult.hasPut() || operationResult.getDelete().getDeleted() > 0)
+                return true;
+            if (operationResult.hasTxn() && hasChanged(operationResult.getTxn())) return true;
         }
         return false;
     }
@@ -237,8 +240,9 @@ final class TxnPlan {
                 case TxnStep.Put put -> {
                     TxnPutResult done = own.next().getPut();
                     revision = made;
-                    var its = response.getResponsePutBuilder();
-                    if (done.hasPrevious()) its.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
+                    var putResponse = response.getResponsePutBuilder();
+                    if (done.hasPrevious())
+                        putResponse.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
                     add(put.origin(), response);
                 }
                 case TxnStep.Delete delete -> {

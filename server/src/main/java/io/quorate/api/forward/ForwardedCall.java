@@ -276,7 +276,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         } else if (hidesRedirects && isRedirect(status, trailers)) {
             Responses.refuse(client, failures.of(new Failure.NotLeader(Optional.empty())));
         } else if (status.isOk()
-                || trailers.containsKey(ReplicaForwarder.ANSWERED)
+                || trailers.containsKey(Forwarder.ANSWERED)
                 || isTyped(status, trailers)) {
             client.close(status, trailers);
         } else {

@@ -76,6 +76,13 @@ public final class ForwardingChannels {
         return Optional.of(cached.target());
     }
 
+    /** Whether a member's address is valid. Release 0.1.0 accepted some that are not. */
+    public boolean canDial(Member member) {
+        CachedChannel cached = open.get(member.id());
+        return (cached != null && cached.address().equals(member.address()))
+                || Address.isValid(member.address());
+    }
+
     private CachedChannel open(Member to) {
         ManagedChannel channel =
                 GrpcPeers.channelTo(loop, tls, to.id(), Address.parse(to.address()))

@@ -147,7 +147,7 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Runs a task once this node has applied every entry committed so far in the metadata group.
+     * Runs a task once this node has applied every entry committed so far in group 1.
      *
      * @param then runs with the call's permit. It may throw a gRPC error, which fails the call
      */

@@ -1,6 +1,6 @@
 /**
- * The two gRPC listeners, for clients and for peers, and the minor gRPC services. This package
- * assembles all the services of each group, so no other API package imports it.
+ * The two gRPC listeners, for clients and for peers. This package puts all APIs and services behind
+ * them, so no other API package imports it.
  *
  * <p>Start reading at {@link io.quorate.api.grpc.GrpcServers}.
  */

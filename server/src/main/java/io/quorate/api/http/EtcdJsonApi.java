@@ -131,7 +131,8 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
         List<Message> requests = JsonRequests.read(body, (Message) type.getMessagePrototype());
         if (requests.size() > 1 && method.getType().clientSendsOneMessage())
             throw HttpRefusal.invalid("this call takes one JSON object");
-        if (requests.stream().anyMatch(its -> its.getSerializedSize() > Limits.COMMAND_BYTES_MAX))
+        if (requests.stream()
+                .anyMatch(message -> message.getSerializedSize() > Limits.COMMAND_BYTES_MAX))
             throw HttpRefusal.invalid("etcdserver: request is too large");
         OptionalLong timeoutNanos =
                 HttpApi.header(request, "grpc-timeout").stream()
@@ -148,7 +149,7 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
         for (String name : List.of("token", "hasleader", KeyspaceHeader.KEY.name())) {
             var key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
             HttpApi.header(request, "grpc-metadata-" + name)
-                    .ifPresent(its -> headers.put(key, its));
+                    .ifPresent(value -> headers.put(key, value));
         }
         return headers;
     }

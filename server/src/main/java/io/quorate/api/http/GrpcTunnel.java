@@ -125,8 +125,9 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object frame) {
-            if (frame instanceof Http2StreamFrame its && streams.containsKey(its.stream()))
-                streams.get(its.stream()).received(its);
+            if (frame instanceof Http2StreamFrame streamFrame
+                    && streams.containsKey(streamFrame.stream()))
+                streams.get(streamFrame.stream()).received(streamFrame);
             if (frame instanceof Http2GoAwayFrame) onGoAway.run();
             ReferenceCountUtil.release(frame);
         }

@@ -47,11 +47,11 @@ interface HttpApi {
      * metadata, and authentication refuses and logs it as it does any other bad token.
      */
     static Optional<String> header(HttpRequest request, String name) {
-        return Optional.ofNullable(request.headers().get(name)).map(its -> checked(name, its));
+        return Optional.ofNullable(request.headers().get(name)).map(value -> checked(name, value));
     }
 
     private static String checked(String name, String value) {
-        if (!value.chars().allMatch(its -> its >= ' ' && its <= '~'))
+        if (!value.chars().allMatch(character -> character >= ' ' && character <= '~'))
             throw HttpRefusal.invalid("the header " + name + " is not printable ASCII");
         return value.substring(0, Math.min(value.length(), AuthorizationHeader.TEXT_BYTES_MAX + 1));
     }
@@ -60,7 +60,7 @@ interface HttpApi {
     static Metadata withCredential(HttpRequest request) {
         var headers = new Metadata();
         header(request, "authorization")
-                .ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
+                .ifPresent(value -> headers.put(AuthorizationHeader.KEY, value));
         return headers;
     }
 

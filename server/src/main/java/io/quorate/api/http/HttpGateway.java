@@ -114,7 +114,7 @@ public final class HttpGateway {
 
     /** Lets each connection finish its request, and then closes it. Any thread may call this. */
     public void stop() {
-        connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopping()));
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(new Stopping()));
     }
 
     /**
@@ -123,7 +123,7 @@ public final class HttpGateway {
      */
     public void stopNow(long waitMillis) {
         var _ = connections.newCloseFuture().awaitUninterruptibly(waitMillis);
-        connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopped()));
+        connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(new Stopped()));
     }
 
     /**

@@ -68,7 +68,10 @@ final class JsonRequests {
 
     private static Optional<FieldDescriptor> named(Descriptor type, String name) {
         return type.getFields().stream()
-                .filter(its -> its.getName().equals(name) || its.getJsonName().equals(name))
+                .filter(
+                        descriptor ->
+                                descriptor.getName().equals(name)
+                                        || descriptor.getJsonName().equals(name))
                 .findAny();
     }
 

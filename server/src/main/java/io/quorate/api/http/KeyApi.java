@@ -209,7 +209,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
         private KeyRange keys(Optional<ByteString> prefix) {
             var range = KeyRange.newBuilder();
             prefix.ifPresentOrElse(
-                    its -> range.setStart(its).setEnd(WireKeys.endOf(its)),
+                    start -> range.setStart(start).setEnd(WireKeys.endOf(start)),
                     () -> query.key("end").ifPresent(range::setEnd));
             // A start key may be combined with a prefix: clients use it to ask for the next page.
             Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
@@ -227,8 +227,8 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             query.choice("level", LEVELS).ifPresent(context::setLevel);
             query.number("revision")
                     .ifPresent(
-                            its ->
-                                    context.setAtRevision(its)
+                            revision ->
+                                    context.setAtRevision(revision)
                                             .setLevel(ConsistencyLevel.AT_REVISION)
                                             .clearSessionToken());
             return context;
@@ -259,7 +259,9 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             header(KeyResponses.SESSION)
                     .map(Translation::sessionToken)
                     .ifPresent(
-                            its -> context.setLevel(ConsistencyLevel.SESSION).setSessionToken(its));
+                            token ->
+                                    context.setLevel(ConsistencyLevel.SESSION)
+                                            .setSessionToken(token));
             return context;
         }
 

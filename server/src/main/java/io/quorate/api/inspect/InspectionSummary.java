@@ -36,12 +36,12 @@ final class InspectionSummary {
     private void write() {
         lines.add(report.getPath() + " " + content() + ".");
         if (!report.getWouldStart()) lines.add("kvd would not start:");
-        report.getObstaclesList().forEach(its -> lines.add("  " + its.getMessage()));
+        report.getObstaclesList().forEach(obstacle -> lines.add("  " + obstacle.getMessage()));
         List<String> damage = damage();
         if (report.getWouldStart() && holdsNode())
             lines.add("kvd would start" + (damage.isEmpty() ? ". No damage was found." : "."));
         if (!damage.isEmpty()) lines.add("Damage:");
-        damage.forEach(its -> lines.add("  " + its));
+        damage.forEach(line -> lines.add("  " + line));
         Advice advice = report.getWouldStart() ? adviceToStart() : adviceOnObstacle();
         if (!advice.cost().isEmpty()) lines.add("Cost: " + advice.cost() + ".");
         lines.add("Next: " + advice.next() + ".");
@@ -73,7 +73,9 @@ final class InspectionSummary {
 
     private List<String> damage() {
         List<String> all = new ArrayList<>(report.getJournal().getHolesList());
-        report.getJournal().getRepairsList().forEach(its -> all.add("a start mends this: " + its));
+        report.getJournal()
+                .getRepairsList()
+                .forEach(repair -> all.add("a start mends this: " + repair));
         for (InspectedGroup replica : replicas()) {
             if (!replica.getStoreDamage().isEmpty())
                 all.add(name(replica) + ": " + replica.getStoreDamage());
@@ -118,7 +120,7 @@ final class InspectionSummary {
                     "the node would take no part, because " + whyShutOut().get(), ASK_DOCTOR);
         String start = "start kvd with its usual flags, and run 'kvctl doctor'";
         if (replicas().stream()
-                .allMatch(its -> its.getStoreDamage().isEmpty() && !its.getHasHole()))
+                .allMatch(group -> group.getStoreDamage().isEmpty() && !group.getHasHole()))
             return new Advice("", start);
         return new Advice(
                 isAlone()

@@ -97,7 +97,8 @@ public final class KvService implements KvGrpc.AsyncService {
                                 .onPool(
                                         view,
                                         caller,
-                                        its -> ReadOnlyTxn.run(txn.apply(keyspace), its),
+                                        valueView ->
+                                                ReadOnlyTxn.run(txn.apply(keyspace), valueView),
                                         outcome -> respond(request, header, outcome, responses));
         group.reads()
                 .begin(

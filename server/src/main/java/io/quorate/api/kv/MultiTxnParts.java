@@ -108,7 +108,8 @@ final class MultiTxnParts {
             piece.txn().addSuccess(txn.getSuccess(i));
             piece.operations().add(i);
         }
-        txn.getFailureList().forEach(its -> pieceOf.apply(its).txn().addFailure(its));
+        txn.getFailureList()
+                .forEach(operation -> pieceOf.apply(operation).txn().addFailure(operation));
         pieces.addAll(byGroup.values());
     }
 
@@ -207,13 +208,15 @@ final class MultiTxnParts {
             List<Outcome> results,
             Function<GroupId, ResponseHeader> headers) {
         boolean isKept =
-                results.size() == pieces.stream().mapToInt(its -> its.operations().size()).sum();
+                results.size()
+                        == pieces.stream().mapToInt(piece -> piece.operations().size()).sum();
         response.setResultsNotKept(!isKept);
         for (MultiTxnPart part : request.getPartsList()) {
-            TxnResponse.Builder its = response.addPartsBuilder();
+            TxnResponse.Builder txnResponse = response.addPartsBuilder();
             int operations = part.getTxn().getSuccessCount();
             if (isKept)
-                its.getResultBuilder()
+                txnResponse
+                        .getResultBuilder()
                         .setSucceeded(true)
                         .addAllResults(
                                 Collections.nCopies(
@@ -221,15 +224,17 @@ final class MultiTxnParts {
         }
         int next = 0;
         for (Piece piece : pieces) {
-            TxnResponse.Builder its = response.getPartsBuilder(piece.position());
-            if (!its.hasHeader()) its.setHeader(headers.apply(piece.group()));
+            TxnResponse.Builder txnResponse = response.getPartsBuilder(piece.position());
+            if (!txnResponse.hasHeader()) txnResponse.setHeader(headers.apply(piece.group()));
             if (!isKept) continue;
             int end = next + piece.operations().size();
             TxnResult result =
                     WriteResponses.result(
                             piece.txn().build(), succeeded(results.subList(next, end)));
             for (int i = 0; i < result.getResultsCount(); i++)
-                its.getResultBuilder().setResults(piece.operations().get(i), result.getResults(i));
+                txnResponse
+                        .getResultBuilder()
+                        .setResults(piece.operations().get(i), result.getResults(i));
             next = end;
         }
     }

@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 /**
  * Serves transactions across keyspaces, in the coordinating group. Runs on the event loop.
  *
- * @param first the state of the metadata group (group 1), which has the names of all keyspaces
+ * @param first the state of group 1, which has the names of all keyspaces
  * @param directory the newest keyspace directory that this node has seen
  */
 public record MultiTxns(
@@ -55,8 +55,8 @@ public record MultiTxns(
 
     /**
      * Runs a transaction. This node's copies of the keyspace list and the cluster version may be
-     * stale. So before refusing a transaction because of these copies, the node catches up with the
-     * metadata group, which stores the originals, and checks again.
+     * stale. So before refusing a transaction because of these copies, the node catches up with
+     * group 1, which stores the originals, and checks again.
      */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         check(request);
@@ -124,22 +124,25 @@ public record MultiTxns(
 
     /**
      * Finds a keyspace's group and id. The result is empty for a deleted keyspace that had its own
-     * group. It stays empty during log replay after a restart, although the metadata group then
-     * briefly lists the deleted keyspace again.
+     * group. It stays empty during log replay after a restart, although group 1 then briefly lists
+     * the deleted keyspace again.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
         if (elsewhere.isPresent())
             return elsewhere.map(
-                    its ->
+                    location ->
                             new MultiTxnParts.Place(
-                                    its.group(),
-                                    its.keyspace().id(),
-                                    its.partition().map(WireKeys::partitioner)));
+                                    location.group(),
+                                    location.keyspace().id(),
+                                    location.partition().map(WireKeys::partitioner)));
         return first.keyspaces()
                 .named(name)
                 .filter(_ -> first.directory().named(name).isEmpty())
-                .map(its -> new MultiTxnParts.Place(GroupId.FIRST, its.id(), Optional.empty()));
+                .map(
+                        keyspace ->
+                                new MultiTxnParts.Place(
+                                        GroupId.FIRST, keyspace.id(), Optional.empty()));
     }
 
     private MultiTxnParts parts(MultiTxnRequest request) {

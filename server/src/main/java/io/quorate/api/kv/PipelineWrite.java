@@ -46,7 +46,7 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
 
     private static boolean hasOnlyPlainPuts(Txn txn) {
         Predicate<TxnOperation> isPlainPut =
-                its -> its.hasPut() && !its.getPut().getReturnPrevious();
+                operation -> operation.hasPut() && !operation.getPut().getReturnPrevious();
         return txn.getSuccessList().stream().allMatch(isPlainPut)
                 && txn.getFailureList().stream().allMatch(isPlainPut);
     }

@@ -189,7 +189,7 @@ final class KeyOrderMerge {
     }
 
     private void stopTimer() {
-        timer.ifPresent(its -> its.cancel(false));
+        timer.ifPresent(future -> future.cancel(false));
         timer = Optional.empty();
     }
 }

@@ -29,7 +29,7 @@ final class MergedCalls {
         if (request.getReturnPrevious())
             throw KeyspaceErrors.needsOneGroup(
                     "a delete that returns its keys", "read the range first");
-        PartitionRouter.requireUnnumbered(request.getContext());
+        PartitionSplitter.requireUnnumbered(request.getContext());
         call.changeAll(
                 keyspace.groups(),
                 response -> response.getDeleted() > 0,
@@ -109,13 +109,13 @@ final class MergedCalls {
                 WireKeys.sum(parts.stream().map(KeyspaceResponse::getKeyspace).toList())
                         .setPartitioning(keyspace.partitioner().toWire());
         for (KeyspaceResponse part : parts) {
-            Keyspace its = part.getKeyspace();
+            Keyspace eachKeyspace = part.getKeyspace();
             long revision = part.getHeader().getRevision();
             header.setRevision(header.getRevision() + revision);
             all.addPartitionsBuilder()
-                    .setGroup(its.getGroup())
-                    .setKeys(its.getKeys())
-                    .setBytes(its.getBytes())
+                    .setGroup(eachKeyspace.getGroup())
+                    .setKeys(eachKeyspace.getKeys())
+                    .setBytes(eachKeyspace.getBytes())
                     .setRevision(revision);
         }
         return KeyspaceResponse.newBuilder().setHeader(header).setKeyspace(all).build();

@@ -29,8 +29,8 @@ record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest re
         return directory
                 .get()
                 .named(request.getName())
-                .filter(its -> its.firstRevision() > 0 && its.partition().isEmpty())
-                .filter(its -> !its.isLost());
+                .filter(location -> location.firstRevision() > 0 && location.partition().isEmpty())
+                .filter(location -> !location.isLost());
     }
 
     /** Reads in group 1 first, because this node may not know yet that the name is used again. */

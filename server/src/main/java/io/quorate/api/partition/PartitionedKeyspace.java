@@ -95,7 +95,8 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
 
     static SortedMap<GroupId, Long> revisions(List<ResponseHeader> parts) {
         var revisions = new TreeMap<GroupId, Long>();
-        parts.forEach(its -> revisions.put(new GroupId(its.getGroup()), its.getRevision()));
+        parts.forEach(
+                header -> revisions.put(new GroupId(header.getGroup()), header.getRevision()));
         return revisions;
     }
 

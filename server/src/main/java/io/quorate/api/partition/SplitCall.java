@@ -1,11 +1,15 @@
 package io.quorate.api.partition;
 
+import io.grpc.Attributes;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.netty.channel.EventLoop;
 import io.quorate.api.InnerCalls;
 import io.quorate.api.LocalCall;
+import io.quorate.api.PartDispatcher;
 import io.quorate.auth.Permit;
 import io.quorate.call.ApiError;
 import io.quorate.core.engine.GroupId;
@@ -13,10 +17,8 @@ import io.quorate.transport.Responses;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -36,22 +38,26 @@ final class SplitCall<A> {
     final MergeBudget.Claim memory;
 
     private final MergeBudget.Claim parts;
+    private final EventLoop loop;
+    private final PartDispatcher dispatcher;
     private final InnerCalls inner;
     private final ServerCallStreamObserver<A> client;
     private final Context context = Context.current();
-    private final Set<Part<?>> open = new LinkedHashSet<>();
     private Runnable onReady = () -> {};
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
 
     SplitCall(
-            InnerCalls inner,
+            EventLoop loop,
+            PartDispatcher dispatcher,
             ServerCallStreamObserver<A> client,
             MergeBudget.Claim memory,
             MergeBudget.Claim parts) {
         this.memory = memory;
         this.parts = parts;
-        this.inner = inner;
+        this.loop = loop;
+        this.dispatcher = dispatcher;
+        this.inner = new InnerCalls(loop, Attributes.EMPTY);
         this.client = client;
         client.setOnCancelHandler(this::end);
         client.setOnReadyHandler(this::ready);
@@ -81,7 +87,7 @@ final class SplitCall<A> {
     }
 
     private void ready() {
-        for (Part<?> part : List.copyOf(open)) part.call.ifPresent(LocalCall::ready);
+        inner.ready();
         if (!hasEnded) onReady.run();
     }
 
@@ -91,7 +97,7 @@ final class SplitCall<A> {
                 () -> {
                     if (!hasEnded) task.run();
                 };
-        return inner.loop().schedule(ifOpen, millis, TimeUnit.MILLISECONDS);
+        return loop.schedule(ifOpen, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Reads a part's responses only as fast as the client reads. Its end ends the call. */
@@ -195,11 +201,9 @@ final class SplitCall<A> {
 
     private <Q, R> void start(
             Context caller, GroupId group, MethodDescriptor<Q, R> method, Q request, Part<R> part) {
-        if (hasEnded) return;
-        open.add(part);
-        LocalCall<Q, R> call = inner.start(caller, group, method, request, part);
-        part.call = Optional.of(call);
-        if (hasEnded) call.cancel();
+        Context inGroup = Permit.of(caller).in(group).addTo(caller);
+        inner.newCall(inGroup, method, part)
+                .start(dispatcher.handler(group, method, request), new Metadata(), request);
     }
 
     void send(A response) {
@@ -223,8 +227,7 @@ final class SplitCall<A> {
     private boolean end() {
         if (hasEnded) return false;
         hasEnded = true;
-        List.copyOf(open).forEach(part -> part.call.ifPresent(LocalCall::cancel));
-        open.clear();
+        inner.end();
         memory.hold(0);
         parts.hold(0);
         onEnd.run();
@@ -237,7 +240,6 @@ final class SplitCall<A> {
         private final BooleanSupplier isReady;
         private final Runnable done;
         private final Consumer<StatusRuntimeException> failed;
-        private Optional<LocalCall<?, R>> call = Optional.empty();
 
         Part(
                 Consumer<R> each,
@@ -261,7 +263,7 @@ final class SplitCall<A> {
 
         @Override
         public void ended(Optional<StatusRuntimeException> failure) {
-            if (!open.remove(this)) return;
+            if (hasEnded) return;
             try {
                 failure.ifPresentOrElse(failed, done);
             } catch (StatusRuntimeException refusal) {

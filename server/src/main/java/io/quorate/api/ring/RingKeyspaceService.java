@@ -37,14 +37,13 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
 
     /**
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
-     * replica. The caller passes the limits and the replica set that group 1, the metadata group,
-     * has just applied. This node's replica of the keyspace learns those values only a moment
-     * later.
+     * replica. The caller passes the limits and the replica set that group 1 has just applied. This
+     * node's replica of the keyspace learns those values only a moment later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
         RingStatus status = held.status().get();
-        Ring newest = decided.filter(its -> its.isNewerThan(status.ring())).orElse(status.ring());
+        Ring newest = decided.filter(ring -> ring.isNewerThan(status.ring())).orElse(status.ring());
         List<String> awaited = RingResponses.names(awaited(status, held.up().get()));
         return WireKeys.keyspace(keyspace, held.id())
                 .setKeys(status.keys())
@@ -68,7 +67,8 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
                                 .anyMatch(ReplicaCondition.JOINING::equals);
         return Stream.concat(
                         holders.stream(),
-                        status.ring().target().stream().flatMap(its -> its.replicas().stream()))
+                        status.ring().target().stream()
+                                .flatMap(target -> target.replicas().stream()))
                 .distinct()
                 .filter(holder -> isChanging && !up.contains(holder))
                 .toList();

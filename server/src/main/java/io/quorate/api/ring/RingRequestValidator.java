@@ -77,7 +77,7 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
             throw KeyspaceErrors.needsConsensus("exactly-once write");
         }
         Optional<SessionTokenState> token = headers.session(context);
-        token.ifPresent(its -> its.refuseOrderAfterGroups(context.getGuaranteesList()));
+        token.ifPresent(state -> state.refuseOrderAfterGroups(context.getGuaranteesList()));
         QuorumOptions options = context.getQuorum();
         OptionalInt w = options.hasW() ? OptionalInt.of(options.getW()) : OptionalInt.empty();
         return validated(context, token, w);
@@ -115,10 +115,10 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
 
     private RingRequestOptions validated(
             RequestContext context, Optional<SessionTokenState> token, OptionalInt quorum) {
-        token.ifPresent(its -> its.requireEpoch(ring.epoch()));
+        token.ifPresent(state -> state.requireEpoch(ring.epoch()));
         List<SessionGuarantee> guarantees = context.getGuaranteesList();
         RingSession session =
-                token.map(its -> RingSessionCodec.session(its.inRing(), guarantees))
+                token.map(state -> RingSessionCodec.session(state.inRing(), guarantees))
                         .orElse(RingSession.NONE);
         // Refuse the request if the session token names a group that this node does not know yet.
         // The keyspace may have been deleted and recreated as that group, making this copy stale.

@@ -37,8 +37,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Changes and reads users and roles in the metadata group. Runs on the event loop. If another
- * member leads that group, {@code otherLeader} is a channel to that member's peer port.
+ * Changes and reads users and roles in group 1. Runs on the event loop. If another member leads
+ * that group, {@code otherLeader} is a channel to that member's peer port.
  */
 public record AccountChanges(
         EventLoop loop,
@@ -48,7 +48,7 @@ public record AccountChanges(
 
     /**
      * After a change of users or roles, the response waits at most this long for all other groups
-     * to copy the change from group 1, the metadata group.
+     * to copy the change from group 1.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 

@@ -64,9 +64,9 @@ public final class UserLimiter {
         long since = nowNanos() - EXTERNAL_IDLE_NANOS;
         users.entrySet()
                 .removeIf(
-                        its ->
-                                Caller.isExternal(its.getKey())
-                                        && its.getValue().isIdleSince(since));
+                        entry ->
+                                Caller.isExternal(entry.getKey())
+                                        && entry.getValue().isIdleSince(since));
     }
 
     long nowNanos() {

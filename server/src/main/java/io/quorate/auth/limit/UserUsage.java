@@ -21,10 +21,10 @@ final class UserUsage {
     private final UserLimits limits;
     private final long requestBytesMax;
     private final long responseBytesMax;
-    private final Rate requests;
-    private final Rate renewals;
-    private final Rate lockPolls;
-    private final Rate bytes;
+    private final TokenBucket requests;
+    private final TokenBucket renewals;
+    private final TokenBucket lockPolls;
+    private final TokenBucket bytes;
     private final Set<InetSocketAddress> connections = new HashSet<>();
     private long chargedNanos;
     private long watches;
@@ -37,10 +37,10 @@ final class UserUsage {
         this.chargedNanos = nowNanos;
         this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();
         this.responseBytesMax = responseBudget / 100 * limits.memoryPercent();
-        this.requests = new Rate(limits.requestsPerSecond(), nowNanos);
-        this.renewals = new Rate(limits.requestsPerSecond(), nowNanos);
-        this.lockPolls = new Rate(limits.requestsPerSecond(), nowNanos);
-        this.bytes = new Rate(limits.bytesPerSecond(), nowNanos);
+        this.requests = TokenBucket.perSecond(limits.requestsPerSecond(), nowNanos);
+        this.renewals = TokenBucket.perSecond(limits.requestsPerSecond(), nowNanos);
+        this.lockPolls = TokenBucket.perSecond(limits.requestsPerSecond(), nowNanos);
+        this.bytes = TokenBucket.perSecond(limits.bytesPerSecond(), nowNanos);
     }
 
     /** The limit that a request would exceed, if any. */
@@ -65,7 +65,7 @@ final class UserUsage {
                 .or(() -> excess(bytes, Refusal.USER_BYTES, "bytes a second", nowNanos));
     }
 
-    private Rate rateOf(RequestCost cost) {
+    private TokenBucket rateOf(RequestCost cost) {
         return switch (cost.kind()) {
             case ORDINARY, WATCH -> requests;
             case RENEWAL -> renewals;
@@ -77,7 +77,8 @@ final class UserUsage {
         return max > 0 && used >= max;
     }
 
-    private static Optional<Excess> excess(Rate rate, Refusal limit, String what, long nowNanos) {
+    private static Optional<Excess> excess(
+            TokenBucket rate, Refusal limit, String what, long nowNanos) {
         long waitNanos = rate.waitNanos(nowNanos);
         return waitNanos == 0
                 ? Optional.empty()

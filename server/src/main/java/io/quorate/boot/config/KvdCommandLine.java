@@ -178,7 +178,7 @@ public final class KvdCommandLine {
         flags.add(Setting.DATA_DIR.flag() + "=" + operands.get(1));
         flags.addAll(operands.subList(2, operands.size()));
         boolean namesMembers =
-                flags.stream().anyMatch(its -> its.startsWith(Setting.INITIAL_CLUSTER.flag()));
+                flags.stream().anyMatch(flag -> flag.startsWith(Setting.INITIAL_CLUSTER.flag()));
         return switch (read(flags, Map.of())) {
             case Action.Run(KvdConfig config) ->
                     new Action.CheckBackup(

@@ -159,15 +159,15 @@ public record KvdConfig(
             Duration heartbeat) {
 
         /**
-         * The minimum election timeout of all groups except group 1, the metadata group. With a
-         * shorter one, a busy node cannot finish the elections of a hundred groups in time, and
-         * each failed election adds load.
+         * The minimum election timeout of all groups except group 1. With a shorter one, a busy
+         * node cannot finish the elections of a hundred groups in time, and each failed election
+         * adds load.
          */
         private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
 
         /**
-         * The consensus settings for one group. The metadata group uses the configured timeouts.
-         * Other groups use whole multiples of them, so that all groups send heartbeats together.
+         * The consensus settings for one group. Group 1 uses the configured timeouts. Other groups
+         * use whole multiples of them, so that all groups send heartbeats together.
          */
         public Consensus forGroup(GroupId group) {
             if (group.isFirst()) return this;
@@ -220,8 +220,8 @@ public record KvdConfig(
      * The settings for authentication and user limits.
      *
      * @param areRequired whether anonymous callers are refused even while authentication is off
-     * @param rightsStaleMax how long known permissions stay valid while the metadata group, which
-     *     stores them, has no leader; empty for no limit
+     * @param rightsStaleMax how long known permissions stay valid while group 1, which stores them,
+     *     has no leader; empty for no limit
      * @param passwordRounds the hash iterations for passwords that are set through this node
      * @param areMetricsOpen whether the metrics are public even while authentication is on
      * @param audit the file of the audit log
@@ -284,13 +284,14 @@ public record KvdConfig(
         var renamed =
                 new Node(other, node.dataDir, node.zone, node.host, node.site, node.standbyTimeout);
         var alone = cluster.withMembers(new TreeMap<>(Map.of(other, advertisePeer())));
-        var its =
+        var eachConsensus =
                 new Consensus(
                         engine,
                         consensus.electionTimeout,
                         consensus.hasLeaderLease,
                         consensus.heartbeat);
-        return new KvdConfig(renamed, alone, addresses, tls, users, its, storage, operation);
+        return new KvdConfig(
+                renamed, alone, addresses, tls, users, eachConsensus, storage, operation);
     }
 
     /** A copy for reading a data directory whose first members are unknown. It starts no node. */

@@ -51,7 +51,7 @@ public final class PlainTextPorts {
                     Stream.concat(
                                     Stream.of(config.addresses().clientListen()),
                                     config.addresses().etcdListen().values().stream())
-                            .filter(its -> !isLoopback(its))
+                            .filter(address -> !isLoopback(address))
                             .findFirst()
                             .orElse(config.addresses().clientListen());
             case PEER -> config.addresses().peerListen();

@@ -231,11 +231,11 @@ final class SettingsReader {
 
     private Optional<OidcSettings> readOidc() {
         var needed = List.of(Setting.OIDC_ISSUER, Setting.OIDC_AUDIENCE, Setting.OIDC_ROLES);
-        var missing = needed.stream().filter(its -> !given.containsKey(its)).toList();
+        var missing = needed.stream().filter(setting -> !given.containsKey(setting)).toList();
         given.keySet().stream()
-                .filter(its -> its.key().startsWith("oidc-") && !missing.isEmpty())
+                .filter(setting -> setting.key().startsWith("oidc-") && !missing.isEmpty())
                 .findFirst()
-                .ifPresent(its -> addProblem(its, "needs --" + missing.getFirst().key()));
+                .ifPresent(setting -> addProblem(setting, "needs --" + missing.getFirst().key()));
         var issuer = read(Setting.OIDC_ISSUER, OidcParsers::issuer);
         var audience = read(Setting.OIDC_AUDIENCE, text -> text);
         var roles = read(Setting.OIDC_ROLES, OidcParsers::roles);

@@ -77,7 +77,10 @@ public final class ClusterConsole implements Console {
     }
 
     private InternalClient clientOf(Optional<Visitor> visitor) {
-        return visitor.map(its -> client.onBehalfOf(its.address(), its.secret())).orElse(client);
+        return visitor.map(
+                        eachVisitor ->
+                                client.onBehalfOf(eachVisitor.address(), eachVisitor.secret()))
+                .orElse(client);
     }
 
     private CompletionStage<List<StatusResponse>> others(

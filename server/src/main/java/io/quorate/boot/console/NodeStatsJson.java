@@ -112,16 +112,16 @@ record NodeStatsJson(NodeId self, JsonText json) {
         json.object().field("keyspace", tenant.name());
         tenant.held()
                 .ifPresent(
-                        its ->
-                                json.field("keys", its.usage().keys())
-                                        .field("bytes", its.usage().bytes())
-                                        .field("bytesMax", its.limits().bytesMax()));
+                        keyspace ->
+                                json.field("keys", keyspace.usage().keys())
+                                        .field("bytes", keyspace.usage().bytes())
+                                        .field("bytesMax", keyspace.limits().bytesMax()));
         tenant.calls()
                 .ifPresent(
-                        its ->
-                                json.field("calls", its.count())
-                                        .field("timed", its.responses())
-                                        .field("seconds", its.seconds()));
+                        stats ->
+                                json.field("calls", stats.count())
+                                        .field("timed", stats.responses())
+                                        .field("seconds", stats.seconds()));
         json.end();
     }
 

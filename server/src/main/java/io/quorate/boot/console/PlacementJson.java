@@ -44,10 +44,10 @@ record PlacementJson(JsonText json) {
         partition
                 .contents()
                 .ifPresent(
-                        its ->
-                                json.field("keys", its.usage().keys())
-                                        .field("bytes", its.usage().bytes())
-                                        .field("revision", its.revision()));
+                        contents ->
+                                json.field("keys", contents.usage().keys())
+                                        .field("bytes", contents.usage().bytes())
+                                        .field("revision", contents.revision()));
         json.end();
     }
 

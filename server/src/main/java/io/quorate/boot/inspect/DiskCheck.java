@@ -74,7 +74,7 @@ record DiskCheck(Path path, Inspection inspection) {
         if (depth == 0) return Stream.of(file);
         return Stream.concat(
                 Stream.of(file),
-                children(file).stream().flatMap(its -> withContent(its, depth - 1)));
+                children(file).stream().flatMap(eachFile -> withContent(eachFile, depth - 1)));
     }
 
     private static List<File> children(File directory) {

@@ -84,8 +84,8 @@ final class ReplicaReader {
         var binding = obstacles.attempt(() -> JournalBinding.read(path));
         var roster = obstacles.attempt(() -> RosterFile.read(path, config.id()));
         var promotion = obstacles.attempt(() -> PromotionFile.read(path));
-        peers.ifPresent(its -> inspection.hasMetPeers(!its.isEmpty()));
-        binding.flatMap(its -> its).ifPresent(its -> inspection.status(its.status()));
+        peers.ifPresent(knownPeers -> inspection.hasMetPeers(!knownPeers.isEmpty()));
+        binding.flatMap(inner -> inner).ifPresent(bound -> inspection.status(bound.status()));
         if (knowsOwner && promotion.isPresent())
             inspection.fenced(
                     promotion.get().plan().filter(it -> !it.includes(config.id())).isPresent());
@@ -93,15 +93,15 @@ final class ReplicaReader {
         ExpectedJournal expected =
                 peers.isPresent() && binding.isPresent() && roster.isPresent()
                         ? NodeStorage.expectedJournal(binding.get(), peers.get(), roster.get())
-                        : binding.flatMap(its -> its)
+                        : binding.flatMap(inner -> inner)
                                 .<ExpectedJournal>map(
-                                        its -> new ExpectedJournal.WithIdentity(its.journal()))
+                                        bound -> new ExpectedJournal.WithIdentity(bound.journal()))
                                 .orElseGet(ExpectedJournal.MustExist::new);
         Optional<RosterFile> own = roster.filter(_ -> knowsOwner);
         journal = obstacles.attempt(() -> openJournal(expected, own));
         var budgets = ResourceBudgets.of(config, MemoryBudget.ofProcess());
         try {
-            journal.ifPresent(its -> inspection.journal(its.holes(), its.warnings()));
+            journal.ifPresent(journal -> inspection.journal(journal.holes(), journal.warnings()));
             var opener =
                     new GroupStorage.Opener(
                             config, budgets, StoreListener.NONE, new Logs(), StorageAccess.DRY_RUN);
@@ -141,14 +141,15 @@ final class ReplicaReader {
         @Override
         public RecoveredState after(GroupId group, LogId applied, Members members) {
             Optional<RecoveredState> found =
-                    journal.flatMap(its -> obstacles.attempt(() -> its.recovered(group, applied)));
+                    journal.flatMap(
+                            journal -> obstacles.attempt(() -> journal.recovered(group, applied)));
             if (found.isPresent()) readLogs.add(group);
             return found.orElse(RecoveredState.NOTHING).withMembers(members);
         }
 
         @Override
         public long released(GroupId group) {
-            return journal.map(its -> its.releasedIndex(group)).orElse(0L);
+            return journal.map(journal -> journal.releasedIndex(group)).orElse(0L);
         }
     }
 

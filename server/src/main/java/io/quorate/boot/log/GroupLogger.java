@@ -5,8 +5,8 @@ import io.quorate.core.engine.GroupId;
 import org.slf4j.Logger;
 
 /**
- * Prefixes log lines with their group's number, except for the metadata group (group 1). Groups
- * share a logger, because the logging library would never free the logger of a deleted group.
+ * Prefixes log lines with their group's number, except for group 1. Groups share a logger, because
+ * the logging library would never free the logger of a deleted group.
  */
 record GroupLogger(Logger log, String prefix) {
 

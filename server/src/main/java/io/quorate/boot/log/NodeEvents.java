@@ -45,8 +45,8 @@ public final class NodeEvents implements ReplicaObserver {
     private boolean isStalled;
 
     /**
-     * {@code leaderKnown} is called when the metadata group's leader changes. Its argument says
-     * whether this node now knows a leader.
+     * {@code leaderKnown} is called when group 1's leader changes. Its argument says whether this
+     * node now knows a leader.
      */
     public NodeEvents(
             GroupId group,
@@ -140,8 +140,8 @@ public final class NodeEvents implements ReplicaObserver {
     }
 
     /**
-     * Adds an event to the web console. Only the metadata group (group 1) shows all its events.
-     * Other groups show only alarms, or they would flood the console.
+     * Adds an event to the web console. Only group 1 shows all its events. Other groups show only
+     * alarms, or they would flood the console.
      */
     private void show(Kind kind, String text) {
         if (group.isFirst()) console.add(kind, text);

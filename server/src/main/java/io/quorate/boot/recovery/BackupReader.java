@@ -152,8 +152,8 @@ final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Checks that the backup has one section for each consensus group and quorum keyspace that the
-     * metadata group lists, in the same order.
+     * Checks that the backup has one section for each consensus group and quorum keyspace that
+     * group 1 lists, in the same order.
      */
     void requireAllGroups(List<KeyspaceLocation> locations) throws InvalidBackupException {
         List<Integer> otherGroups = frame.otherGroups();

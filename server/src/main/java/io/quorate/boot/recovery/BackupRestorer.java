@@ -274,8 +274,10 @@ final class BackupRestorer {
     private void requireHistories(Directory directory) throws IOException {
         for (String name : withoutHistory) {
             if (name.equals(Keyspaces.DEFAULT_NAME)
-                    || directory.named(name).filter(its -> its.ring().isEmpty()).isPresent())
-                continue;
+                    || directory
+                            .named(name)
+                            .filter(location -> location.ring().isEmpty())
+                            .isPresent()) continue;
             throw new InvalidFlagsException(
                     "--restore-without-history names '"
                             + name
@@ -306,7 +308,10 @@ final class BackupRestorer {
         var torn = new StringJoiner(", ");
         for (GroupId group : SnapshotContents.torn(saved)) {
             var name =
-                    source.orElseThrow().directory().find(group).map(its -> its.keyspace().name());
+                    source.orElseThrow()
+                            .directory()
+                            .find(group)
+                            .map(location -> location.keyspace().name());
             torn.add(name.map(it -> "keyspace '" + it + "'").orElse("the keyspaces of group 1"));
         }
         String warning = "the backup has only parts of some transactions across groups: check ";
@@ -335,8 +340,8 @@ final class BackupRestorer {
     }
 
     /**
-     * Deletes a keyspace that the restored metadata group lists but the backup lacks. Such a
-     * keyspace was deleted while the backup ran, after the metadata group's snapshot was taken.
+     * Deletes a keyspace that the restored group 1 lists but the backup lacks. Such a keyspace was
+     * deleted while the backup ran, after group 1's snapshot was taken.
      */
     private static void delete(
             KeyspaceLocation location, KeyValueMachine first, StateDirectories directories)

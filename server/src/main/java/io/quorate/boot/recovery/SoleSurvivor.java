@@ -367,7 +367,7 @@ public final class SoleSurvivor {
     /**
      * The new membership of every group, in which this node is the only member.
      *
-     * @param first the log of group 1, the metadata group
+     * @param first the log of group 1
      * @param stateEpoch the epoch (count of restores and failovers) in group 1's state. After a
      *     restore, it may be higher than the epoch in the log
      * @param promotion this node's record of a standby site's promotion. Some groups may have begun

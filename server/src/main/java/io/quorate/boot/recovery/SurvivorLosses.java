@@ -72,9 +72,9 @@ record SurvivorLosses(
                 || directory
                         .find(group)
                         .filter(
-                                its ->
-                                        its.replicaOn(self).isEmpty()
-                                                || its.isLostWithAllBut(List.of(self)))
+                                location ->
+                                        location.replicaOn(self).isEmpty()
+                                                || location.isLostWithAllBut(List.of(self)))
                         .isPresent();
     }
 
@@ -97,7 +97,9 @@ record SurvivorLosses(
     List<Command> ringRecoveries() {
         return directory.locations().stream()
                 .filter(location -> location.ring().isPresent())
-                .<Command>map(its -> new Command.ChangeRing(its.group(), new RingChange.Recover()))
+                .<Command>map(
+                        location ->
+                                new Command.ChangeRing(location.group(), new RingChange.Recover()))
                 .toList();
     }
 

@@ -83,7 +83,7 @@ public record GroupStorage<S>(
             Loaded<S> load(Store live) throws IOException;
         }
 
-        /** Opens the metadata group (group 1), whose stores are in the directory at this path. */
+        /** Opens group 1, whose stores are in the directory at this path. */
         public GroupStorage<KeyValueMachine> first(Path path)
                 throws IOException, JournalCorruptException {
             Loader<KeyValueMachine> loader = live -> load(live, config.firstMembers());

@@ -1,6 +1,6 @@
 package io.quorate.boot.storage;
 
-import io.quorate.api.grpc.GrpcServers;
+import io.quorate.api.grpc.NodeApi;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.directory.Directory;
@@ -111,13 +111,13 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return fullBytes * usable / (FULL_HEAP_BYTES - RUNTIME_BYTES);
     }
 
-    /** The heap used if all budgets are exhausted. {@code groups} includes the metadata group. */
+    /** The heap used if all budgets are exhausted. {@code groups} includes group 1. */
     long heapBytes(int groups, int rings) {
         long caches =
                 latestCacheBytes() * 17L / 16 // with its index
                         + cachedEntryBytes()
                         + recentChangeBytes()
-                        + GrpcServers.WIRE_EVENT_BYTES_MAX;
+                        + NodeApi.WIRE_EVENT_BYTES_MAX;
         long ofGroups = unappliedBytes() + leasesMax() * LEASE_BYTES;
         long ofRings = ringEditBytes() + ringRequestBytes() + ringMessageBytes();
         return RUNTIME_BYTES
@@ -130,7 +130,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
 
     /**
      * How many consensus groups and quorum keyspaces fit into the heap, in any mix. At least 1, for
-     * the metadata group.
+     * group 1.
      */
     int storesInHeap() {
         int stores = 1;

@@ -26,8 +26,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A node's storage, opened and checked: its data directory, its journal, and the store of group 1
- * (the metadata group).
+ * A node's storage, opened and checked: its data directory, its journal, and the store of group 1.
  *
  * @param binding which journal belongs to the data directory, as read at startup
  * @param roster the consensus groups and quorum keyspaces to host, as read at startup

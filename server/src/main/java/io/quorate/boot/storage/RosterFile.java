@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * The file {@code roster}: a node's own copy of the keyspace directory. With it, the node starts
- * its groups without asking group 1, the metadata group. It is made durable before a new group
- * sends a message, and before a removed group's files are deleted.
+ * its groups without asking group 1. It is made durable before a new group sends a message, and
+ * before a removed group's files are deleted.
  *
  * @param epoch the number of restores and disaster failovers that group 1 has gone through
  */

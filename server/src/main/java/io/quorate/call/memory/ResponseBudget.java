@@ -229,7 +229,7 @@ public final class ResponseBudget {
             scheduleTick();
             groups = List.copyOf(node.waiting.keySet());
         }
-        for (GroupId its : groups) shareOf(its).takeWaiting().forEach(Runnable::run);
+        for (GroupId group : groups) shareOf(group).takeWaiting().forEach(Runnable::run);
     }
 
     private List<Runnable> takeWaiting() {

@@ -48,12 +48,13 @@ final class PlacementKinds {
         return new MessageKind<>(
                 AddressedMessage.class,
                 BodyCase.ADDRESSED,
-                (wire, its) ->
+                (wire, message) ->
                         wire.getAddressedBuilder()
-                                .setFrom(its.from())
-                                .setTo(its.to())
+                                .setFrom(message.from())
+                                .setTo(message.to())
                                 .setMessage(
-                                        inner.encode(new GroupId(wire.getGroup()), its.message())),
+                                        inner.encode(
+                                                new GroupId(wire.getGroup()), message.message())),
                 wire ->
                         new AddressedMessage(
                                 number(wire.getAddressed().getFrom()),

@@ -266,7 +266,7 @@ final class EtcdCallTest {
 
     @Test
     void theResponseOutwaitsAnElectionAndASlowStore() {
-        CompletableFuture<Etcd.ResponseHeader> header = call.applied(WRITE);
+        CompletableFuture<Etcd.ResponseHeader> header = call.waits().applied(WRITE);
         turn(Optional.of(new Failure.NotConfirmed()));
         turn(Optional.of(new Failure.Overloaded("store")));
         assertFalse(header.isDone());
@@ -289,7 +289,7 @@ final class EtcdCallTest {
 
     @Test
     void aFencedMemberGivesUpAtOnce() {
-        CompletableFuture<Etcd.ResponseHeader> header = call.applied(WRITE);
+        CompletableFuture<Etcd.ResponseHeader> header = call.waits().applied(WRITE);
         isFenced = true;
         turn(Optional.of(new Failure.NotConfirmed()));
 

@@ -215,7 +215,7 @@ final class Replay {
     }
 
     /** A possible state of a key, and the writes with an unknown outcome that produce it. */
-    private record Reached(Optional<Response.Found> row, List<Operation> used) {}
+    private record KeyState(Optional<Response.Found> row, List<Operation> used) {}
 
     /**
      * Tries to explain a response by assuming that some writes with unknown outcomes took effect
@@ -228,11 +228,11 @@ final class Replay {
         }
         String key = step.onlyKey().orElse("");
         Optional<Response.Found> before = rows.value(key);
-        Deque<Reached> frontier = new ArrayDeque<>();
-        frontier.add(new Reached(before, List.of()));
+        Deque<KeyState> frontier = new ArrayDeque<>();
+        frontier.add(new KeyState(before, List.of()));
         Set<Optional<Response.Found>> seen = new HashSet<>(List.of(before));
         while (!frontier.isEmpty()) {
-            Reached from = frontier.removeFirst();
+            KeyState from = frontier.removeFirst();
             for (Operation unknown : candidates(step)) {
                 if (from.used().contains(unknown)) continue;
                 if (!canPrecede(unknown, operation, key, upTo)) continue;
@@ -245,7 +245,7 @@ final class Replay {
                     candidates(step).removeAll(used);
                     return true;
                 }
-                frontier.add(new Reached(rows.value(key), used));
+                frontier.add(new KeyState(rows.value(key), used));
             }
         }
         rows.setValue(key, before);

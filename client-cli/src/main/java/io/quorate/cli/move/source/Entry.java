@@ -42,7 +42,7 @@ public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> si
     public long checksum() {
         var crc = new CRC32C();
         crc.update(key.toArray());
-        value.ifPresent(its -> crc.update(its.toArray()));
+        value.ifPresent(present -> crc.update(present.toArray()));
         return crc.getValue();
     }
 

@@ -133,7 +133,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
     }
 
     /** Watches all keys from a revision on. It uses the auth token of the last call. */
-    EtcdWatch watch(long revision) {
+    SourceWatch watch(long revision) {
         Channel over = user.isEmpty() ? channel : withToken(token(Optional.empty()));
         var create =
                 Etcd.WatchCreateRequest.newBuilder()
@@ -141,7 +141,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
                         .setRangeEnd(UNBOUNDED)
                         .setStartRevision(revision)
                         .setFragment(true);
-        return EtcdWatch.start(over, create.build());
+        return SourceWatch.start(over, create.build());
     }
 
     /** Makes the next call open a new connection: a proxy may have dropped this one in silence. */
@@ -172,9 +172,9 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return token.orElseThrow();
     }
 
-    private Channel withToken(String its) {
+    private Channel withToken(String secret) {
         var headers = new Metadata();
-        headers.put(TOKEN, its);
+        headers.put(TOKEN, secret);
         return ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }

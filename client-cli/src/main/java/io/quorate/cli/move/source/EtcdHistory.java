@@ -75,7 +75,7 @@ public final class EtcdHistory implements AutoCloseable {
 
     /** Only the response that cancels a watch has this number. */
     private long compactedRevision() {
-        try (EtcdWatch watch = etcd.watch(1)) {
+        try (SourceWatch watch = etcd.watch(1)) {
             while (true) {
                 List<WatchResponse> responses = watch.take(timeout);
                 if (responses.isEmpty())
@@ -170,12 +170,12 @@ public final class EtcdHistory implements AutoCloseable {
 
     /** Numbers the events of each revision, which may come in several responses. */
     public final class Events implements AutoCloseable {
-        private final EtcdWatch watch;
+        private final SourceWatch watch;
         private long revision;
         private int position;
         private long complete;
 
-        private Events(EtcdWatch watch, long first) {
+        private Events(SourceWatch watch, long first) {
             this.watch = watch;
             this.complete = first - 1;
         }

@@ -94,8 +94,8 @@ public record Accounts(
     }
 
     /**
-     * The copy of these accounts that the metadata group sends to another group. The copy has no
-     * secrets, and only the grants that apply to the receiving group's keyspaces.
+     * The copy of these accounts that group 1 sends to another group. The copy has no secrets, and
+     * only the grants that apply to the receiving group's keyspaces.
      */
     public Accounts copyFor(IntPredicate keyspaces) {
         var bare = new TreeMap<>(users);

@@ -146,8 +146,8 @@ public record Ring(
     /**
      * Applies a change to this ring (replica set). Returns an equal ring if nothing changes.
      *
-     * @param members the ring's {@link #hosts} at the point in the metadata group's log where the
-     *     change is applied
+     * @param members the ring's {@link #hosts} at the point in group 1's log where the change is
+     *     applied
      */
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return switch (change) {

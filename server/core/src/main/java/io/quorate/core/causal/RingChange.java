@@ -1,8 +1,8 @@
 package io.quorate.core.causal;
 
 /**
- * A change to a quorum keyspace's replica set. A replica proposes it to the metadata group, which
- * stores all replica sets in the keyspace directory. A late or repeated change has no effect.
+ * A change to a quorum keyspace's replica set. A replica proposes it to group 1, which stores all
+ * replica sets in the keyspace directory. A late or repeated change has no effect.
  */
 public sealed interface RingChange {
 

@@ -97,7 +97,7 @@ public final class ClusterVersion {
     public static final int WITH_WHOLE_SAVES = 10;
 
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_SAFE_RECOVERY;
+    public static final int NEWEST = 10;
 
     /**
      * The rules for applying a command, named after the cluster version that introduced them. All

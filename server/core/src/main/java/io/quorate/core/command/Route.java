@@ -13,7 +13,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.Collection;
 import java.util.Optional;
 
-/** How a keyspace outside the metadata group is replicated: by its own group, or by quorums. */
+/** How a keyspace outside group 1 is replicated: by its own group, or by quorums. */
 public sealed interface Route {
 
     /**

@@ -46,8 +46,8 @@ public record Directory(
         PlacementSettings placement) {
 
     /**
-     * The most consensus groups and quorum keyspaces on one node, not counting the metadata group.
-     * A node can host that many within the default limits on memory and open files.
+     * The most consensus groups and quorum keyspaces on one node, not counting group 1. A node can
+     * host that many within the default limits on memory and open files.
      */
     public static final int LOCATIONS_MAX = 100;
 
@@ -289,7 +289,7 @@ public record Directory(
      * The epoch in which a group was created. A member that joins the group later must start its
      * replica in this epoch. An epoch is a number that rises at each restore or disaster failover.
      *
-     * @param epoch the metadata group's epoch when this directory was read
+     * @param epoch group 1's epoch when this directory was read
      */
     public long firstEpoch(Route.InGroup route, long epoch) {
         return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));

@@ -56,7 +56,7 @@ public record GroupAvailability(
      * has its quorums afterward. If the group already lacks them, any change that removes no
      * working voter counts as safe, so that the operator can still repair the group.
      *
-     * @param cluster the cluster's members before the change, as the metadata group lists them
+     * @param cluster the cluster's members before the change, as group 1 lists them
      */
     public AvailabilityImpact ofChange(Members cluster, TargetMembership target) {
         SortedSet<NodeId> next = new TreeSet<>(target.voters().keySet());

@@ -72,8 +72,8 @@ public final class MembershipSync {
 
     /**
      * Whether a node should be a voter in the group. A new node is not, while it is still catching
-     * up in the metadata group. If such a node voted here, then failed, and the operator canceled
-     * its addition, this group could lose its majority.
+     * up in group 1. If such a node voted here, then failed, and the operator canceled its
+     * addition, this group could lose its majority.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());

@@ -52,7 +52,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      * <p>A change that removes W replicas that are down may lose acknowledged writes, so it is
      * unsafe. With W=1, this risk only causes a warning.
      *
-     * @param cluster the metadata group's members before the change
+     * @param cluster group 1's members before the change
      * @param usesPlacement whether learners may have held replicas
      */
     public AvailabilityImpact ofChange(

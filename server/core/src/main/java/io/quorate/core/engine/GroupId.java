@@ -5,7 +5,10 @@ import io.quorate.core.NodeId;
 /** One consensus group. Every peer message and every journal record names its group. */
 public record GroupId(int value) implements Comparable<GroupId> {
 
-    /** The metadata group. It lists all keyspaces, and stores those without their own group. */
+    /**
+     * Group 1 has the cluster's members, users and keyspaces, and the keys of all keyspaces without
+     * a group of their own.
+     */
     public static final GroupId FIRST = new GroupId(1);
 
     /** The numbers of groups stay below this. Those above it name the logs of numbered replicas. */

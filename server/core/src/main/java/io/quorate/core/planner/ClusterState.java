@@ -59,8 +59,8 @@ public record ClusterState(
         return reported == null ? ringBytes.getOrDefault(group, 0L) : reported.bytes();
     }
 
-    /** The spread of replicas on these nodes. Nodes that are no members do not count. */
-    public Spread spread(Collection<NodeId> holders) {
+    /** The zones and hosts of these nodes. Nodes that are no members do not count. */
+    public FailureDomains domains(Collection<NodeId> holders) {
         List<String> zones = new ArrayList<>();
         List<String> hosts = new ArrayList<>();
         for (NodeId holder : holders) {
@@ -69,21 +69,21 @@ public record ClusterState(
             if (!zones.contains(node.zone())) zones.add(node.zone());
             if (!hosts.contains(node.host())) hosts.add(node.host());
         }
-        return new Spread(zones.size(), hosts.size());
+        return new FailureDomains(zones.size(), hosts.size());
     }
 
-    /** The spread of these nodes with one more. */
-    Spread spread(Collection<NodeId> holders, NodeId added) {
+    /** The zones and hosts of these nodes and one more. */
+    FailureDomains domains(Collection<NodeId> holders, NodeId added) {
         List<NodeId> all = new ArrayList<>(holders);
         all.add(added);
-        return spread(all);
+        return domains(all);
     }
 
     /** Orders some nodes so that the last is the one whose replica or vote they miss least. */
-    Comparator<NodeId> byDispensability(Collection<NodeId> among) {
+    Comparator<NodeId> byRemovalOrder(Collection<NodeId> among) {
         return Comparator.comparing(this::health)
                 .thenComparing(this::isDraining)
-                .thenComparing(node -> spread(without(among, node)));
+                .thenComparing(node -> domains(without(among, node)));
     }
 
     static List<NodeId> without(Collection<NodeId> nodes, NodeId one) {

@@ -173,10 +173,10 @@ public final class NodeLoads {
         targets.removeAll(staying);
         leaving.ifPresent(targets::remove);
         targets.removeIf(node -> whyNot(node, group).isPresent());
-        Map<NodeId, Spread> spreads = new LinkedHashMap<>();
-        targets.forEach(node -> spreads.put(node, cluster.spread(staying, node)));
+        Map<NodeId, FailureDomains> spreads = new LinkedHashMap<>();
+        targets.forEach(node -> spreads.put(node, cluster.domains(staying, node)));
         targets.sort(
-                Comparator.<NodeId, Spread>comparing(spreads::get)
+                Comparator.<NodeId, FailureDomains>comparing(spreads::get)
                         .reversed()
                         .thenComparingInt(node -> rings.containsKey(group) ? of(node).rings : 0)
                         .thenComparingInt(this::replicas));

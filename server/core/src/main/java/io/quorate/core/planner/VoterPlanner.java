@@ -40,7 +40,7 @@ public final class VoterPlanner {
                                                         && all.health(voter) == Health.DEAD))
                         .max(Comparator.comparing(all::health));
         if (settings.voters() > 0 && voters.size() > settings.voters()) {
-            voters.remove(Collections.max(voters.reversed(), all.byDispensability(voters)));
+            voters.remove(Collections.max(voters.reversed(), all.byRemovalOrder(voters)));
             return Optional.of(voters);
         }
         if (voters.size() >= settings.voters()) {
@@ -60,6 +60,6 @@ public final class VoterPlanner {
                                 PlacementRules.whyNoTarget(
                                                 node, cluster.directory(), cluster.members())
                                         .isEmpty())
-                .max(Comparator.comparing(node -> cluster.spread(voters, node)));
+                .max(Comparator.comparing(node -> cluster.domains(voters, node)));
     }
 }

@@ -332,7 +332,7 @@ public final class KeyValueMachine {
         return version.committed();
     }
 
-    /** The ids of the cluster's history and its ancestors; empty except in the metadata group. */
+    /** The ids of the cluster's history and its ancestors; empty except in group 1. */
     public LineageTable lineage() {
         return lineage;
     }
@@ -375,7 +375,7 @@ public final class KeyValueMachine {
         return keys;
     }
 
-    /** The applied users and roles. Each group keeps its own copy of the metadata group's. */
+    /** The applied users and roles. Each group keeps its own copy of group 1's. */
     public Accounts accounts() {
         return accounts.committed();
     }
@@ -398,7 +398,7 @@ public final class KeyValueMachine {
         return txns;
     }
 
-    /** The keyspace directory after the last applied entry; empty except in the metadata group. */
+    /** The keyspace directory after the last applied entry; empty except in group 1. */
     public Directory directory() {
         return directory.committed();
     }

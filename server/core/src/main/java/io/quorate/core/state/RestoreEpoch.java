@@ -108,9 +108,8 @@ final class RestoreEpoch {
     }
 
     /**
-     * Restores the users and roles only in the metadata group (group 1), which owns them. Other
-     * groups drop their copy: if they were backed up after group 1, it may be newer than the
-     * original.
+     * Restores the users and roles only in group 1, which owns them. Other groups drop their copy:
+     * if they were backed up after group 1, it may be newer than the original.
      */
     private void restoreAccounts() {
         Optional<Bytes> row = store.meta(AccountTable.KEY);

@@ -126,7 +126,7 @@ final class PlannedCluster {
     /** Creates groups of three copies where the planner wants them. */
     PlannedCluster create(int groups) {
         for (int i = 0; i < groups; i++) {
-            Founders nodes = Founders.choose(state(), 3, List.of());
+            InitialReplicas nodes = InitialReplicas.choose(state(), 3, List.of());
             add(Route.InGroup.placedOn(EngineKind.RAFT, 3, nodes.voters(), nodes.learners()));
         }
         return this;
@@ -277,6 +277,6 @@ final class PlannedCluster {
     void assertSpread(int zones, int hosts) {
         ClusterState state = state();
         for (var its : holders())
-            assertTrue(state.spread(its).covers(new Spread(zones, hosts)), its::toString);
+            assertTrue(state.domains(its).covers(new FailureDomains(zones, hosts)), its::toString);
     }
 }

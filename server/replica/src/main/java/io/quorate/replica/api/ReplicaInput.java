@@ -231,7 +231,7 @@ public sealed interface ReplicaInput {
     /** A signal for a watch, such as that its client is ready or has closed it. */
     record FromWatch(WatchSignal signal) implements ForGroup {}
 
-    /** Passes the metadata group's current users and roles to another group on this node. */
+    /** Passes group 1's current users and roles to another group on this node. */
     record RightsUpdate(Accounts accounts) implements ForGroup {}
 
     /** A request to a quorum keyspace. */

@@ -99,10 +99,10 @@ public final class CorruptionChecker implements Timed {
     private final Owner owner;
     private final Scrubber scrubber;
     private final RepairSources sources;
-    private final Throttle compareThrottle;
-    private final Throttle requestThrottle;
-    private final Throttle confirmThrottle;
-    private final Throttle stateRequestThrottle = new Throttle(STATE_REQUEST_NANOS);
+    private final OncePerPeriod compareThrottle;
+    private final OncePerPeriod requestThrottle;
+    private final OncePerPeriod confirmThrottle;
+    private final OncePerPeriod stateRequestThrottle = new OncePerPeriod(STATE_REQUEST_NANOS);
     private final ReportCollector collector = new ReportCollector();
     private final List<Waiter> waiters = new ArrayList<>();
 
@@ -135,9 +135,9 @@ public final class CorruptionChecker implements Timed {
         this.limits = limits;
         this.owner = owner;
         this.sources = new RepairSources(self, engineView);
-        this.compareThrottle = new Throttle(limits.periodNanos());
-        this.requestThrottle = new Throttle(limits.periodNanos());
-        this.confirmThrottle = new Throttle(limits.periodNanos());
+        this.compareThrottle = new OncePerPeriod(limits.periodNanos());
+        this.requestThrottle = new OncePerPeriod(limits.periodNanos());
+        this.confirmThrottle = new OncePerPeriod(limits.periodNanos());
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
         // Act on the stored result of a corruption check only if that check was the last applied

@@ -105,8 +105,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * Starts managing a consensus group whose replica the scheduler already has. Group 1 (the
-     * metadata group) must be registered before the first reconciliation runs.
+     * Starts managing a consensus group whose replica the scheduler already has. Group 1 must be
+     * registered before the first reconciliation runs.
      */
     public void register(GroupId group, Engine engine, KeyValueMachine state) {
         var managed = new ManagedGroup(group, engine, state, scheduler);
@@ -162,8 +162,8 @@ public final class GroupReconciler {
 
     /**
      * The newest version of the keyspace directory that this node has seen. Older versions, which
-     * the metadata group replays after a restart, are ignored. They would recreate deleted groups,
-     * which is unsafe because this node has forgotten its Raft votes in those groups.
+     * group 1 replays after a restart, are ignored. They would recreate deleted groups, which is
+     * unsafe because this node has forgotten its Raft votes in those groups.
      */
     public Directory directory() {
         Directory applied = first().state.directory();
@@ -281,9 +281,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Raises a group's cluster version to that of group 1, the metadata group, if all its members
-     * support it. The check is needed because the group may still contain a node of an older
-     * release that group 1 has already removed.
+     * Raises a group's cluster version to that of group 1, if all its members support it. The check
+     * is needed because the group may still contain a node of an older release that group 1 has
+     * already removed.
      */
     private void upgradeVersion(ManagedGroup managed) {
         int version = first().state.clusterVersion();
@@ -347,9 +347,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Gives up this node's leaderships if it has lost contact with group 1, the metadata group. The
-     * node may have been removed without knowing it. The groups that it leads would then never
-     * adopt the new membership. A placed group goes only to a node that has that contact.
+     * Gives up this node's leaderships if it has lost contact with group 1. The node may have been
+     * removed without knowing it. The groups that it leads would then never adopt the new
+     * membership. A placed group goes only to a node that has that contact.
      *
      * <p>If the node has lost contact with any other group, it gives up leading the groups that
      * have open transactions. Those transactions may be waiting for the unreachable group.

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /**
  * Spreads the groups' leaders evenly over the nodes after a new group or voter has appeared. Once
  * they are even it stops, so a leader that an operator picks later stays. It never moves the leader
- * of the metadata group (group 1).
+ * of group 1.
  */
 final class LeaderBalancer {
 

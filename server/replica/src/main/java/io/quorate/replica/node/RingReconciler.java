@@ -26,10 +26,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps a node's rings (quorum keyspaces) in sync with group 1, the metadata group. It tells each
- * ring's replica the ring's current configuration and the cluster's voters. It also forwards a
- * replica's request to change its ring to the leader of group 1. The replica repeats that request
- * until the change has happened.
+ * Keeps a node's rings (quorum keyspaces) in sync with group 1. It tells each ring's replica the
+ * ring's current configuration and the cluster's voters. It also forwards a replica's request to
+ * change its ring to the leader of group 1. The replica repeats that request until the change has
+ * happened.
  */
 public final class RingReconciler {
 
@@ -165,7 +165,7 @@ public final class RingReconciler {
 
     /**
      * Proposes a change that the local replica wants made to its ring (replica set). If this node
-     * does not lead the metadata group, it forwards the change to that group's leader.
+     * does not lead group 1, it forwards the change to that group's leader.
      */
     public void requestChange(GroupId ring, RingChange change) {
         EngineView engineView = groups.first().engine.view();
@@ -179,9 +179,9 @@ public final class RingReconciler {
         ManagedGroup firstGroup = groups.first();
         var command = new Command.ChangeRing(ring, change);
         Directory current = firstGroup.state.directory();
-        // Place no replica on a new member until the metadata group has recorded its zone.
+        // Place no replica on a new member until group 1 has recorded its zone.
         if (!current.zones().equals(groups.zones())) return;
-        // Wait until the metadata group has caught up with the local replica's ring version. A
+        // Wait until group 1 has caught up with the local replica's ring version. A
         // change made earlier could reuse a version number for a different ring configuration.
         if (aheadOfDirectory(ring).isPresent()) return;
         Directory changed = current.after(command, firstGroup.state.members().orElse(Members.NONE));

@@ -40,7 +40,7 @@ public final class StartupGate {
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
-        // The metadata group has just caught up, so a majority of nodes is up. The other groups
+        // Group 1 has just caught up, so a majority of nodes is up. The other groups
         // could not elect leaders without that majority, so restart their timeouts.
         if (all.get(GroupId.FIRST) == Progress.CAUGHT_UP && caughtUp.add(GroupId.FIRST)) {
             unavailableSinceNanos.clear();
@@ -68,8 +68,8 @@ public final class StartupGate {
     }
 
     /**
-     * The groups in which this node must still catch up before it reports ready. While the metadata
-     * group has no majority, the set may be empty although the node is not ready.
+     * The groups in which this node must still catch up before it reports ready. While group 1 has
+     * no majority, the set may be empty although the node is not ready.
      */
     public SortedSet<GroupId> awaited() {
         return Collections.unmodifiableSortedSet(awaited);

@@ -33,12 +33,12 @@ import java.util.stream.Stream;
 record Reports(
         String site, Optional<SortedSet<NodeId>> lost, SortedMap<NodeId, NodeReport> byNode) {
 
-    /** The report of the node whose log of the metadata group is best. */
+    /** The report of the node whose log of group 1 is best. */
     NodeReport newest() {
         return byNode.get(logs(GroupId.FIRST).best(byNode.keySet()));
     }
 
-    /** The report of the voter whose log of the metadata group goes on. */
+    /** The report of the voter whose log of group 1 goes on. */
     NodeReport kept() {
         return byNode.get(logs(GroupId.FIRST).best(voters()));
     }

@@ -8,8 +8,8 @@ import java.util.Optional;
  * A node's settings for failover between sites (data centers).
  *
  * @param timeoutNanos the duration of the leases that sites grant each other. This node sets it for
- *     the whole cluster while it leads group 1, the metadata group. 0 turns these leases off; empty
- *     keeps the cluster's current value
+ *     the whole cluster while it leads group 1. 0 turns these leases off; empty keeps the cluster's
+ *     current value
  * @param periodNanos the time between heartbeats, and between measurements of replication lag
  * @param process a random id of this process, new at each start
  */

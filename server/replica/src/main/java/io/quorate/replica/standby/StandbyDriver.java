@@ -348,8 +348,8 @@ public final class StandbyDriver {
     }
 
     /**
-     * Switches over to a site: its members become the voters, first of the metadata group (group 1)
-     * and then of the other groups.
+     * Switches over to a site: its members become the voters, first of group 1 and then of the
+     * other groups.
      *
      * @param refused gets the reason if a switchover is unsafe now; {@code callback} is then not
      *     called

@@ -35,7 +35,7 @@ public record StandbyStatus(
             new StandbyStatus(List.of(), 0, Optional.empty(), false, true, List.of(), List.of());
 
     /**
-     * @param isPrimary whether the site has a voter of the metadata group (group 1)
+     * @param isPrimary whether the site has a voter of group 1
      * @param lags the site's lag in each consensus group; empty for a primary site
      */
     public record Site(String name, boolean isPrimary, List<Node> members, List<Lag> lags) {}
@@ -82,8 +82,8 @@ public record StandbyStatus(
     }
 
     /**
-     * The name that operators see for a group: the name of its keyspace. The metadata group (group
-     * 1) is named after the default keyspace, and a partition as in {@code users/3}.
+     * The name that operators see for a group: the name of its keyspace. Group 1 is named after the
+     * default keyspace, and a partition as in {@code users/3}.
      */
     public static String keyspaceOf(Directory directory, GroupId group) {
         if (group.isFirst()) return Keyspaces.DEFAULT_NAME;

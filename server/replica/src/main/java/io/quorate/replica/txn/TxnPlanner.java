@@ -146,8 +146,7 @@ final class TxnPlanner {
 
     /**
      * Whether a participating group is ready to vote. It must have the cluster version and the
-     * permissions that the transaction needs. Both reach it shortly after they reach group 1, the
-     * metadata group.
+     * permissions that the transaction needs. Both reach it shortly after they reach group 1.
      */
     private static boolean mayVote(TxnState participant, Transaction txn) {
         return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS

@@ -14,7 +14,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.planner.ClusterState;
-import io.quorate.core.planner.Founders;
+import io.quorate.core.planner.InitialReplicas;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.SimulatedCluster;
@@ -103,7 +103,7 @@ public final class GroupOperator {
             int copies = groups.placement().get().anyCopies(random);
             ClusterState state =
                     leader.process().orElseThrow().hosting().placement().clusterState();
-            Founders nodes = Founders.choose(state, copies, List.of());
+            InitialReplicas nodes = InitialReplicas.choose(state, copies, List.of());
             if (nodes.whyTooFew().isPresent() || version < ClusterVersion.WITH_PLACEMENT) return;
             route =
                     Route.InGroup.placedOn(

@@ -26,7 +26,7 @@ public final class ClientContext {
     public final ClientLoop loop;
     public final Links links;
 
-    /** The routing state of group 1, the metadata group. All other groups share its endpoints. */
+    /** The routing state of group 1. All other groups share its endpoints. */
     public final Routing routing;
 
     public final Routes routes;

@@ -124,8 +124,8 @@ public final class GroupHandle {
     }
 
     /**
-     * Headers that name even the metadata group. Otherwise a member would route the call by its
-     * keyspace, and the client would not learn the keyspace's group or its partitions.
+     * Headers that name even group 1. Otherwise a member would route the call by its keyspace, and
+     * the client would not learn the keyspace's group or its partitions.
      */
     private Metadata forwardedHeaders(long clusterId) {
         Metadata headers = groupHeaders(clusterId);

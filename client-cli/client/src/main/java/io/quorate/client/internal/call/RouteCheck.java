@@ -43,7 +43,7 @@ public final class RouteCheck {
             firstNanos = nowNanos;
         }
         // Discard a route to a deleted group only if the reporting member marked it as unconfirmed.
-        // Without that mark, the route may still be current: the metadata group keeps a route until
+        // Without that mark, the route may still be current: group 1 keeps a route until
         // the group's deletion is complete. Also, older releases never set the mark.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds a keyspace's group. It asks the metadata group, which lists all keyspaces, to describe the
- * keyspace. Either the response or a redirect names the group. The first few attempts are
- * linearizable, even if the caller chose a weaker consistency level. Otherwise a partitioned member
- * might report a keyspace that has since been deleted.
+ * Finds a keyspace's group. It asks group 1, which lists all keyspaces, to describe the keyspace.
+ * Either the response or a redirect names the group. The first few attempts are linearizable, even
+ * if the caller chose a weaker consistency level. Otherwise a partitioned member might report a
+ * keyspace that has since been deleted.
  */
 final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
 
@@ -91,7 +91,7 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
 
     /**
      * Two kinds of error still reveal the keyspace's group. A redirect names that group.
-     * UNSUPPORTED comes from an old server, which keeps all keyspaces in the metadata group.
+     * UNSUPPORTED comes from an old server, which keeps all keyspaces in group 1.
      */
     @Override
     protected void failed(Failure why) {

@@ -138,8 +138,8 @@ public final class Routes {
 
     /**
      * Forgets a keyspace's cached group, after that group denied holding the keyspace. Also marks
-     * that group as deleted, because a group exists for just one keyspace. The metadata group is
-     * the exception, and is never marked.
+     * that group as deleted, because a group exists for just one keyspace. Group 1 is the
+     * exception, and is never marked.
      */
     public void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
@@ -162,7 +162,7 @@ public final class Routes {
         return groupNumber(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }
 
-    /** Whether this client has ever seen a keyspace of this name outside the metadata group. */
+    /** Whether this client has ever seen a keyspace of this name outside group 1. */
     public boolean hadOwnGroup(String keyspace) {
         return ofEndedGroups.containsKey(keyspace)
                 || known(keyspace).orElse(Floors.FIRST_GROUP) != Floors.FIRST_GROUP;

@@ -39,7 +39,7 @@ public final class Links {
 
     private final EndpointLinks[] byIndex = new EndpointLinks[Routing.ADDRESSES_MAX];
 
-    /** Takes the metadata group's {@code routing}, whose endpoint table all groups share. */
+    /** Takes group 1's {@code routing}, whose endpoint table all groups share. */
     public Links(ClientSettings settings, ClientLoop loop, Routing routing) {
         this.settings = settings;
         this.loop = loop;

@@ -20,14 +20,14 @@ public final class GroupRegistrations {
     private final Map<Integer, Place> byGroup = new HashMap<>();
     private volatile Optional<Registration> inFirst = Optional.empty();
 
-    /** The client's registration for exactly-once writes in the metadata group. Thread-safe. */
+    /** The client's registration for exactly-once writes in group 1. Thread-safe. */
     public Optional<Registration> inFirst() {
         return inFirst;
     }
 
     /**
-     * Whether the client's registration for exactly-once writes with group 1 (the metadata group)
-     * exists and has not expired. Thread-safe.
+     * Whether the client's registration for exactly-once writes with group 1 exists and has not
+     * expired. Thread-safe.
      */
     public boolean isInFirst() {
         return inFirst.isPresent() && !inFirst.get().isExpired();
@@ -43,8 +43,8 @@ public final class GroupRegistrations {
     }
 
     /**
-     * If {@code group} is the metadata group (group 1), stores the client's exactly-once
-     * registration where any thread can read it. Otherwise does nothing.
+     * If {@code group} is group 1, stores the client's exactly-once registration where any thread
+     * can read it. Otherwise does nothing.
      */
     void registered(GroupHandle group, Registration there) {
         if (group.number == Floors.FIRST_GROUP) inFirst = Optional.of(there);

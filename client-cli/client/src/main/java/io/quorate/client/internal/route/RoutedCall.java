@@ -29,7 +29,7 @@ import java.util.function.Function;
  * twice to the same group, except to group 1, which stores the routing table. Runs on the client's
  * event loop.
  *
- * @param <C> the call within one group
+ * @param the call within one group
  */
 public final class RoutedCall<C extends LoopTask> extends CallerTask {
 
@@ -42,7 +42,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     private final RoutingMode mode;
     private final CallKeys keys;
     private final Optional<GroupRegistrations> registrations;
-    private final Function<GroupLeg, C> maker;
+    private final Function<CallInGroup, C> maker;
     private final Consumer<Failure> failed;
     private long deadlineNanos;
     private Optional<PipelineOrder.Operation<?>> inPipeline = Optional.empty();
@@ -54,7 +54,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     private int routed;
 
     /** The partitions that the call needs, if these are several. A member then merges them. */
-    Optional<GroupLeg.Spread> spread = Optional.empty();
+    Optional<CallInGroup.Spread> spread = Optional.empty();
 
     /** The call's place in the order in which the client's calls began on the event loop. */
     long turn;
@@ -74,7 +74,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
             RoutingMode mode,
             CallKeys keys,
             Optional<GroupRegistrations> registrations,
-            Function<GroupLeg, C> maker,
+            Function<CallInGroup, C> maker,
             Consumer<Failure> failed) {
         super(core);
         this.keyspace = keyspace;
@@ -150,7 +150,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         } else if (partitions.cardinality() == 1) {
             enterGroup(routed + partitions.nextSetBit(0));
         } else {
-            spread = Optional.of(new GroupLeg.Spread(routed, partitioner, partitions));
+            spread = Optional.of(new CallInGroup.Spread(routed, partitioner, partitions));
             enterGroup(routed + ThreadLocalRandom.current().nextInt(partitioner.count()));
         }
     }
@@ -200,7 +200,7 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
     }
 
     private void send(Optional<Registration> registration) {
-        var leg = new GroupLeg(group, registration, deadlineNanos, Optional.of(this));
+        var leg = new CallInGroup(group, registration, deadlineNanos, Optional.of(this));
         try {
             inCallerContext(() -> call = Optional.of(maker.apply(leg)));
         } catch (NotSentException notSent) {
@@ -214,9 +214,9 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
         if (given.isPresent()) return false;
         int asked = routed;
         boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
-        // "Lease not found" from the metadata group may mean that the cached route is stale, and
-        // the keyspace is now in another group. A lease request names no keyspace, so the metadata
-        // group cannot redirect the request.
+        // "Lease not found" from group 1 may mean that the cached route is stale, and
+        // the keyspace is now in another group. A lease request names no keyspace, so
+        // group 1 cannot redirect the request.
         boolean mayBeOld =
                 asked == Floors.FIRST_GROUP
                         && mode == RoutingMode.KNOWN
@@ -227,8 +227,8 @@ public final class RoutedCall<C extends LoopTask> extends CallerTask {
                 isMissing && asked == Floors.FIRST_GROUP && core.routes.known(keyspace).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
-        // Let the call ask the metadata group again. The group that just refused it was deleted
-        // with its keyspace, and the keyspace may have been recreated in the metadata group.
+        // Let the call ask group 1 again. The group that just refused it was deleted
+        // with its keyspace, and the keyspace may have been recreated in group 1.
         if (asked != Floors.FIRST_GROUP) refusals.remove(Floors.FIRST_GROUP);
         refusals.put(asked, why);
         group = null;

@@ -3,8 +3,8 @@ package io.quorate.client.internal.route;
 /** How a call is routed: whether the client guesses its keyspace's group, or looks it up first. */
 public enum RoutingMode {
     /**
-     * The client sends the call to the keyspace's cached group, or else to the metadata group. That
-     * is safe because the request names its keyspace, so a wrong group refuses it.
+     * The client sends the call to the keyspace's cached group, or else to group 1. That is safe
+     * because the request names its keyspace, so a wrong group refuses it.
      */
     GUESSED,
     /**
@@ -26,7 +26,7 @@ public enum RoutingMode {
     CONFIRMED,
     /**
      * As {@link #CONFIRMED}, but the call fails if the keyspace does not exist. With CONFIRMED,
-     * such a call is sent to group 1, the metadata group.
+     * such a call is sent to group 1.
      */
     EXISTING
 }

@@ -19,7 +19,7 @@ import io.quorate.core.store.Store;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The users and roles. The metadata group holds the original, and other groups hold copies. */
+/** The users and roles. Group 1 holds the original, and other groups hold copies. */
 public final class AccountTable extends SingleRowTable<Accounts> {
 
     public static final Bytes KEY = Bytes.utf8("u");
@@ -62,8 +62,8 @@ public final class AccountTable extends SingleRowTable<Accounts> {
     /**
      * Sets the version of this group's copy of the users and roles to 0, so that any new copy
      * replaces it. The old copy stays in use until then. This is needed after recovery from a lost
-     * majority. The metadata group, which holds the original, may have lost its latest changes. It
-     * then reuses their version numbers, so a new copy could look older than this one.
+     * majority. Group 1, which holds the original, may have lost its latest changes. It then reuses
+     * their version numbers, so a new copy could look older than this one.
      */
     public void expireCopy() {
         if (now().version() > 0) replace(now().withoutVersion());

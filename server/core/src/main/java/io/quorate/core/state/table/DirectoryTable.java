@@ -24,10 +24,10 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores the {@link Directory}, in which the metadata group (group 1) lists all other groups and
- * rings. The directory is one row in META. The row exists once a member has a zone, or a keyspace
- * lives outside group 1. Keyspaces outside group 1 are also listed in group 1's {@link
- * KeyspaceTable}, without their data, so that keyspace names and numbers stay unique.
+ * Stores the {@link Directory}, in which group 1 lists all other groups and rings. The directory is
+ * one row in META. The row exists once a member has a zone, or a keyspace lives outside group 1.
+ * Keyspaces outside group 1 are also listed in group 1's {@link KeyspaceTable}, without their data,
+ * so that keyspace names and numbers stay unique.
  */
 public final class DirectoryTable extends SingleRowTable<Directory> {
 

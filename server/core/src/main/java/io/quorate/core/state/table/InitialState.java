@@ -41,7 +41,7 @@ public final class InitialState {
 
     private InitialState() {}
 
-    /** The base added to a log index to form a lease or client id; 0 in the metadata group. */
+    /** The base added to a log index to form a lease or client id; 0 in group 1. */
     public static long idBase(Store store) {
         return RowLayout.number(store, ID_BASE_KEY);
     }
@@ -50,7 +50,7 @@ public final class InitialState {
         return store.get(ColumnFamily.META, ID_BASE_KEY).isEmpty();
     }
 
-    /** The number of the group's range of ids, from 1 on; 0 in the metadata group. */
+    /** The number of the group's range of ids, from 1 on; 0 in group 1. */
     public static long idRange(Store store) {
         return idBase(store) / IDS_PER_GROUP;
     }

@@ -1,0 +1,30 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.output.ExitCode;
+
+import java.io.IOException;
+
+/** Ends a command of {@code kvctl backup} with exit code 1 or 8. Other I/O errors end it with 5. */
+final class BackupError extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    /** The reason of a check that came to no verdict on its backup. */
+    static final String NOT_CHECKED = "NOT_CHECKED";
+
+    private final String reason;
+
+    BackupError(String reason, String message) {
+        super(message);
+        this.reason = reason;
+    }
+
+    /** The reason in the JSON form of the error. */
+    String reason() {
+        return reason;
+    }
+
+    int exitCode() {
+        return reason.equals(NOT_CHECKED) ? ExitCode.UNDECIDED : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The nodes for a new placed group: voters in the primary site, and learners in the others.
+ *
+ * @param whyTooFew present if the primary site cannot take all copies. A standby site that cannot
+ *     gets the rest later
+ */
+public record InitialReplicas(
+        List<NodeId> voters, List<NodeId> learners, Optional<String> whyTooFew) {
+
+    /** {@code reserved} names a node once for each replica that is not in the directory yet. */
+    public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
+        List<NodeId> voters = new ArrayList<>();
+        List<NodeId> learners = new ArrayList<>();
+        Optional<String> why = Optional.empty();
+        var group = new GroupId(cluster.directory().last().value() + 1);
+        for (SiteState site : SiteState.of(cluster)) {
+            var loads = new NodeLoads(site.cluster());
+            loads.reserve(reserved);
+            (site.isPrimary() ? voters : learners)
+                    .addAll(loads.newcomers(group, List.of(), site.copies(copies)));
+            if (site.isPrimary() && voters.size() < copies)
+                why =
+                        Optional.of(
+                                "only "
+                                        + voters.size()
+                                        + " of the members can take one of "
+                                        + copies
+                                        + " copies: "
+                                        + loads.whyNone(voters, group));
+        }
+        return new InitialReplicas(voters, learners, why);
+    }
+}

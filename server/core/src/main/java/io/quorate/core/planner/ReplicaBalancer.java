@@ -1,0 +1,143 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.ReplicaMove.Reason;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+
+/**
+ * Plans the moves that only improve the placement of healthy groups: into more zones and hosts, off
+ * full disks, and toward equal numbers of replicas on all nodes.
+ */
+final class ReplicaBalancer {
+
+    private final SitePlan plan;
+    private final ClusterState cluster;
+    private final NodeLoads loads;
+
+    /** The groups that may still get a move in this plan. */
+    private final SortedMap<GroupId, GroupReplicas> movable = new TreeMap<>();
+
+    ReplicaBalancer(SitePlan plan) {
+        this.plan = plan;
+        this.cluster = plan.cluster;
+        this.loads = plan.loads;
+    }
+
+    /** Adds a healthy group that has no move, and needs none. */
+    void offer(GroupReplicas group) {
+        movable.put(group.group(), group);
+    }
+
+    void run() {
+        widenSpreads();
+        relieveDisks();
+        balance();
+    }
+
+    /** Moves a replica of each group that could be in more zones, or on more hosts. */
+    private void widenSpreads() {
+        FailureDomains widest = cluster.domains(cluster.nodes().keySet());
+        for (GroupId group : List.copyOf(movable.keySet())) {
+            List<NodeId> nodes = movable.get(group).nodes();
+            FailureDomains now = cluster.domains(nodes);
+            if (now.covers(
+                    new FailureDomains(
+                            Math.min(nodes.size(), widest.zones()),
+                            Math.min(nodes.size(), widest.hosts())))) continue;
+            nodes.stream()
+                    .sorted(Comparator.comparingInt(loads::replicas).reversed())
+                    .filter(from -> widensSpread(group, nodes, from))
+                    .findFirst()
+                    .ifPresent(from -> move(group, Reason.SPREAD, from));
+        }
+    }
+
+    private boolean widensSpread(GroupId group, List<NodeId> nodes, NodeId from) {
+        List<NodeId> staying = ClusterState.without(nodes, from);
+        FailureDomains now = cluster.domains(nodes);
+        if (now.equals(cluster.domains(staying).plusOne())) return false;
+        return loads.targets(group, staying, Optional.of(from)).stream()
+                .map(to -> cluster.domains(staying, to))
+                .anyMatch(next -> next.covers(now) && !next.equals(now));
+    }
+
+    /** Moves replicas off the disks that are too full, the largest replicas first. */
+    private void relieveDisks() {
+        List<GroupId> largestFirst = new ArrayList<>(movable.keySet());
+        largestFirst.sort(Comparator.comparingLong(cluster::bytes).reversed());
+        for (GroupId group : largestFirst) {
+            movable.get(group).nodes().stream()
+                    .filter(node -> loads.needsRelief(node, group))
+                    .findFirst()
+                    .ifPresent(from -> move(group, Reason.DISK, from));
+        }
+    }
+
+    private void move(GroupId group, Reason reason, NodeId from) {
+        plan.moveToBest(new WantedMove(movable.remove(group), reason, Optional.of(from)));
+    }
+
+    /** Fills the nodes with the fewest replicas from those that have at least two more. */
+    private void balance() {
+        List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
+        emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
+        // A source that could give to an emptier node waits for it. Otherwise replicas move twice.
+        Set<NodeId> promised = new TreeSet<>();
+        int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
+        for (NodeId to : emptiestFirst) {
+            if (loads.replicas(to) > most - 2 || loads.whyNot(to, 0).isPresent()) continue;
+            List<WantedMove> offers = offersTo(to, promised);
+            while (!loads.isBusy(to) && takeBest(offers, to)) offers = offersTo(to, promised);
+            offers.forEach(offer -> promised.add(offer.from().orElseThrow()));
+        }
+    }
+
+    /** The replicas whose move to a node would even out the counts. */
+    private List<WantedMove> offersTo(NodeId to, Set<NodeId> promised) {
+        List<WantedMove> offers = new ArrayList<>();
+        int least = loads.replicas(to) + 2;
+        movable.forEach(
+                (group, replicas) -> {
+                    List<NodeId> nodes = replicas.nodes();
+                    for (NodeId from : nodes) {
+                        if (loads.replicas(from) < least
+                                || promised.contains(from)
+                                || nodes.contains(to)) continue;
+                        if (cluster.domains(ClusterState.without(nodes, from), to)
+                                        .covers(cluster.domains(nodes))
+                                && loads.whyNot(to, cluster.bytes(group)).isEmpty())
+                            offers.add(new WantedMove(replicas, Reason.BALANCE, Optional.of(from)));
+                    }
+                });
+        return offers;
+    }
+
+    /** Moves the smallest replica of the fullest node. Returns false if there is none now. */
+    private boolean takeBest(List<WantedMove> offers, NodeId to) {
+        ToIntFunction<WantedMove> ofSource = offer -> loads.replicas(offer.from().orElseThrow());
+        int most = offers.stream().mapToInt(ofSource).max().orElse(0);
+        Optional<WantedMove> best =
+                offers.stream()
+                        .filter(
+                                offer ->
+                                        ofSource.applyAsInt(offer) == most
+                                                && !loads.isBusy(offer.from().orElseThrow()))
+                        .min(Comparator.comparingLong(offer -> cluster.bytes(offer.group())));
+        best.ifPresent(
+                offer -> {
+                    plan.begin(offer, Optional.of(to));
+                    movable.remove(offer.group());
+                });
+        return best.isPresent();
+    }
+}

@@ -1,0 +1,29 @@
+package io.quorate.core.planner;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.PlacementChange;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/** The replicas that one placed group or one ring has in the site that is being planned. */
+sealed interface Replicas permits GroupReplicas, RingReplicas {
+
+    GroupId group();
+
+    List<NodeId> nodes();
+
+    /** How many replicas there are too many; negative if some are missing. */
+    int surplus();
+
+    /** The nodes whose replicas have no vote. */
+    SortedSet<NodeId> learners();
+
+    /** Why a move cannot begin now, wherever it goes; empty if it can. */
+    Optional<String> whyWait(WantedMove move);
+
+    /** The command that begins a move. {@code to} is empty if a replica is only removed. */
+    PlacementChange begin(WantedMove move, Optional<NodeId> to);
+}

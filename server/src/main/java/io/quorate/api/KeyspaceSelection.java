@@ -1,0 +1,80 @@
+package io.quorate.api;
+
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.StatusRuntimeException;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.engine.GroupId;
+import io.quorate.wire.KeyspaceHeader;
+
+import java.util.Optional;
+
+/**
+ * The keyspace that a call's header or its user's home selects, for the call's requests that name
+ * no keyspace. Runs on the event loop.
+ */
+final class KeyspaceSelection {
+
+    private final boolean isPossible;
+
+    /** The header's keyspace from the start, and the user's home once the caller is known. */
+    private Optional<String> name;
+
+    /** Whether the client has sent the call to group 1, and the keyspace is in another group. */
+    private boolean isMisrouted;
+
+    /** Whether the last request of a misrouted call has relied on the selection. */
+    private boolean needsName;
+
+    KeyspaceSelection(MethodSpec<?> spec, Port port, Metadata headers, AccessControl access) {
+        boolean applies = port != Port.PEERS && spec.is(MethodSpec.Trait.IN_KEYSPACE);
+        name = applies ? Optional.ofNullable(headers.get(KeyspaceHeader.KEY)) : Optional.empty();
+        isPossible = applies && (name.isPresent() || access.hasHomes());
+    }
+
+    /** Whether the call has the header, or some user has a home. */
+    boolean isPossible() {
+        return isPossible;
+    }
+
+    Optional<String> name() {
+        return name;
+    }
+
+    /** Records which keyspace was selected, and to which group the call goes. */
+    void set(Optional<SelectedKeyspace> keyspace, GroupId routed) {
+        name = keyspace.map(SelectedKeyspace::name);
+        isMisrouted = routed.isFirst() && keyspace.isPresent() && !keyspace.get().group().isFirst();
+    }
+
+    /**
+     * Refuses a Java client that named no keyspace, although its user's home is outside group 1.
+     * That client routes its calls itself, and would keep sending them to group 1.
+     */
+    Optional<StatusRuntimeException> whyMustBeNamed() {
+        return needsName
+                ? Optional.of(KeyspaceErrors.nameHome(name.orElseThrow()))
+                : Optional.empty();
+    }
+
+    /** Writes the keyspace's name into each request, before the audit log and the checks see it. */
+    <Q> ServerCall.Listener<Q> filling(ServerCall.Listener<Q> next) {
+        if (!isPossible) return next;
+        return new SimpleForwardingServerCallListener<>(next) {
+            @Override
+            public void onMessage(Q request) {
+                Q filled =
+                        name.filter(keyspace -> !keyspace.equals(Keyspaces.DEFAULT_NAME))
+                                .map(keyspace -> KeyspaceFiller.fill(request, keyspace))
+                                .orElse(request);
+                needsName = isMisrouted && !filled.equals(request);
+                super.onMessage(filled);
+            }
+        };
+    }
+}

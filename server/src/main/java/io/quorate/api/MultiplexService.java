@@ -1,0 +1,52 @@
+package io.quorate.api;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.quorate.call.GrpcErrors;
+import io.quorate.replica.api.Failure;
+import io.quorate.v1.MultiplexRequest;
+import io.quorate.v1.MultiplexResponse;
+import io.quorate.v1.MultiplexerGrpc;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The service by which a client's pipelines to many groups share one {@link MultiplexedStream}. It
+ * is only a transport: each pipeline passes the memory limits and the {@link Dispatcher} like a
+ * gRPC call. Runs on the event loop.
+ */
+public final class MultiplexService {
+
+    final LocalClient local;
+    final GrpcErrors errors;
+    final Set<MultiplexedStream> streams = new LinkedHashSet<>();
+
+    public MultiplexService(LocalClient local, GrpcErrors errors) {
+        this.local = local;
+        this.errors = errors;
+    }
+
+    /** The gRPC service. Put the memory limits before it: it reads before it knows its caller. */
+    public ServerServiceDefinition service() {
+        return ServerServiceDefinition.builder(MultiplexerGrpc.getServiceDescriptor())
+                .addMethod(MultiplexerGrpc.getMultiplexMethod(), this::open)
+                .build();
+    }
+
+    private MultiplexedStream open(
+            ServerCall<MultiplexRequest, MultiplexResponse> call, Metadata headers) {
+        var stream = new MultiplexedStream(this, call, headers);
+        streams.add(stream);
+        stream.start();
+        return stream;
+    }
+
+    /** Ends each stream once its pipelines have sent their pending results. */
+    public void stop() {
+        for (MultiplexedStream stream : List.copyOf(streams))
+            stream.endWith(errors.of(new Failure.ShuttingDown()));
+    }
+}

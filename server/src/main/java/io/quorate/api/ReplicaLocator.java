@@ -1,0 +1,79 @@
+package io.quorate.api;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.placement.Zones;
+import io.quorate.replica.placement.NodeReports;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Finds the leader and the nearest replica of a placed group that this node does not serve, by the
+ * reports of the other nodes. Runs on the event loop.
+ *
+ * @param connected finds another member, if this node is connected to it
+ * @param isInOtherSite whether a node is in another site than this one
+ */
+public record ReplicaLocator(
+        NodeId self,
+        NodeReports reports,
+        Function<NodeId, Optional<Member>> connected,
+        Predicate<NodeId> isInOtherSite,
+        Supplier<Zones> zones) {
+
+    /** The group's leader, if one has reported and this node is connected to it. */
+    Optional<NodeId> leader(GroupId group, ReplicaSet replicas) {
+        return reports.leader(group, replicas)
+                .map(NodeReports.Leader::node)
+                .filter(node -> connected.apply(node).isPresent());
+    }
+
+    /**
+     * The node to which to forward a call. That is the leader if one is known, so the call needs no
+     * second hop. A read stays in this node's site.
+     */
+    Optional<Member> forwardingTarget(GroupId group, ReplicaSet replicas, boolean isRead) {
+        return reports.nodesByPreference(group, replicas).stream()
+                .sorted(Comparator.comparing(node -> isRead && isInOtherSite.test(node)))
+                .flatMap(node -> connected.apply(node).stream())
+                .findFirst();
+    }
+
+    /**
+     * The error that sends a client to the group's leader. Empty if no leader is known, or if the
+     * call is a read and the leader is in another site: then a replica nearby can serve it.
+     */
+    Optional<StatusRuntimeException> redirect(
+            ReplicaSet replicas, boolean isRead, GrpcErrors ofGroup) {
+        GroupId group = ofGroup.group();
+        return leader(group, replicas)
+                .filter(node -> !isRead || !isInOtherSite.test(node))
+                .map(leader -> ofGroup.redirect(leader, nearest(group, replicas).orElse(leader)));
+    }
+
+    /**
+     * A replica in this node's site, and if possible in its zone. Among equally near replicas, each
+     * node picks another, which spreads the load.
+     */
+    private Optional<NodeId> nearest(GroupId group, ReplicaSet replicas) {
+        List<NodeId> nodes = new ArrayList<>(NodeId.nodesOf(replicas.replicas()));
+        nodes.removeIf(node -> !reports.isUp(node) || connected.apply(node).isEmpty());
+        Collections.rotate(nodes, self.name().hashCode() + group.value());
+        Zones known = zones.get();
+        return nodes.stream()
+                .min(
+                        Comparator.comparing(isInOtherSite::test)
+                                .thenComparing(node -> !known.of(node).equals(known.of(self))));
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.api;
+
+import io.grpc.Metadata;
+import io.quorate.api.MethodSpec.Target;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RequestContext;
+import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.RedirectHeader;
+
+import java.util.List;
+
+/**
+ * Reads from a call's headers how much of the routing its client does itself. The rules for each
+ * released client are here, so they must not change.
+ */
+final class RoutingHeaders {
+
+    /** The keyspaces of a request that names none: the default one, which is in group 1. */
+    private static final List<String> ONLY_DEFAULT = List.of("");
+
+    private RoutingHeaders() {}
+
+    /** The group that the headers name, by default 1. Throws a gRPC error for an invalid number. */
+    static GroupId group(Metadata headers) {
+        try {
+            return namesGroup(headers)
+                    ? new GroupId(Integer.parseInt(headers.get(GroupHeader.KEY)))
+                    : GroupId.FIRST;
+        } catch (IllegalArgumentException noNumber) {
+            throw GrpcErrors.invalid("the header quorate-group is no number from 1 to 2^31 - 1");
+        }
+    }
+
+    /** Whether the client chooses the group itself, as the Java client does. */
+    static boolean isRoutedByClient(Metadata headers) {
+        return namesGroup(headers) || RedirectHeader.isIn(headers) || mayBeJavaClient(headers);
+    }
+
+    /** The keyspaces by which to route a request; none if the client does its own routing. */
+    static <Q> Target targetOf(MethodSpec<Q> spec, Q request, Metadata headers) {
+        if (spec.target().isEmpty() || RedirectHeader.isIn(headers) || namesGroup(headers))
+            return Target.NONE;
+        Target target = spec.target().get().apply(request);
+        if (target.keyspaces().equals(ONLY_DEFAULT)) return Target.NONE;
+        RequestContext context = target.context();
+        boolean isInSession =
+                context.getLevel() == ConsistencyLevel.SESSION
+                        || !context.getSessionToken().isEmpty();
+        // Send exactly-once writes to group 1, whatever their keyspace: a client id is valid in
+        // only
+        // one group. Do the same for session requests, unless they ask for automatic routing: the
+        // Java client 0.1.0 assumes that a session's revisions all come from group 1. If the
+        // keyspace is in another group, group 1 returns an error that tells the client which header
+        // to set.
+        if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
+        // Do not route a Java client's request to a quorum keyspace: the client omits the required
+        // quorum options and causal contexts until it knows that the keyspace is one. The request
+        // goes to group 1 instead, whose error tells the client the keyspace's kind.
+        return mayBeJavaClient(headers) ? target.neverRing() : target;
+    }
+
+    private static boolean namesGroup(Metadata headers) {
+        return headers.containsKey(GroupHeader.KEY) && !isAuto(headers);
+    }
+
+    /** The Java client always sends the cluster's id, and never asks for automatic routing. */
+    private static boolean mayBeJavaClient(Metadata headers) {
+        return headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
+    }
+
+    private static boolean isAuto(Metadata headers) {
+        return GroupHeader.AUTO.equals(headers.get(GroupHeader.KEY));
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.api;
+
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+
+/**
+ * Runs the steps of one call in order. A step may pause the queue, as when it waits for a token to
+ * be verified. Later steps then wait, and so do those of further requests. Runs on the event loop.
+ */
+final class StepQueue {
+
+    private final Deque<Runnable> steps = new ArrayDeque<>(6);
+    private boolean isPaused;
+    private boolean isRunning;
+    private boolean isClosed;
+
+    /** Runs these steps after all earlier ones. */
+    void run(Runnable... added) {
+        if (isClosed) return;
+        Collections.addAll(steps, added);
+        drain();
+    }
+
+    /** Lets no step begin until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+    }
+
+    /** Puts a step before all that wait. It is dropped, and can be freed, if the queue closes. */
+    void insert(Runnable next) {
+        if (!isClosed) steps.addFirst(next);
+    }
+
+    void resume() {
+        isPaused = false;
+        drain();
+    }
+
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Drops the steps that wait, and all that are added later. */
+    void close() {
+        isClosed = true;
+        steps.clear();
+    }
+
+    /**
+     * Runs the steps in a loop rather than recursively: gRPC may deliver a request, which adds
+     * steps, while the step that asked for the request is still running.
+     */
+    private void drain() {
+        if (isRunning) return;
+        isRunning = true;
+        while (!isPaused && !steps.isEmpty()) steps.removeFirst().run();
+        isRunning = false;
+    }
+}

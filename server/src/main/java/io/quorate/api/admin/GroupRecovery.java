@@ -1,0 +1,208 @@
+package io.quorate.api.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.call.ApiError;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.LostGroups;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.PlacementChange;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.planner.InitialReplicas;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.table.LineageTable;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+import io.quorate.transport.Responses;
+import io.quorate.v1.RecoverKeyspaceResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Begins the lost groups of a keyspace again, empty, at the leader of group 1. It never gives up a
+ * group of which a member may still have an undamaged replica. Runs on the event loop.
+ */
+record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
+
+    /** Whether a keyspace is placed, or has a group on all members that none can repair. */
+    boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
+        return home.placed().isPresent() || isDamagedEverywhere(home, survey);
+    }
+
+    /** Throws a gRPC error if the groups cannot begin again, or another command keeps more. */
+    void recover(
+            KeyspaceLocation home,
+            boolean acceptsLoss,
+            ClusterSurvey survey,
+            StreamObserver<RecoverKeyspaceResponse> call) {
+        Members cluster = cluster();
+        var response = RecoverKeyspaceResponse.newBuilder();
+        List<KeyspaceLocation> lost = new ArrayList<>();
+        var awaited = new TreeSet<NodeId>();
+        for (KeyspaceLocation location : first.state().directory().allOf(home)) {
+            ReplicaSet set = replicasOf(location);
+            if (isDamagedEverywhere(location, survey)
+                    || (hasNoDataLeft(location, survey) && !home.isDeleting())) {
+                lost.add(location);
+                response.addLostGroups(location.group().value());
+            } else if (set.hasNoMajorityIn(cluster) && !home.isDeleting()) {
+                var removed = new TreeSet<>(set.nodes());
+                removed.removeAll(cluster.ids());
+                throw ApiError.UNFIT_CHANGE.notDone(
+                        "group "
+                                + location.group().value()
+                                + " has lost its majority, but a member still has a replica: go on"
+                                + " from that with 'kvctl placement recover "
+                                + String.join(" ", GroupsService.names(removed))
+                                + "'");
+            } else {
+                awaited.addAll(set.nodes());
+            }
+        }
+        if (home.isDeleting() && lost.isEmpty()) throw KeyspaceErrors.deleted();
+        awaited.removeIf(node -> survey.responders().contains(node) || cluster.isRemoved(node));
+        response.addAllAwaited(GroupsService.names(awaited));
+        propose(acceptsLoss ? plan(lost) : List.of(), 0, response, call);
+    }
+
+    private Members cluster() {
+        return first.state().members().orElse(Members.NONE);
+    }
+
+    /** A group's replica set. For a group on all members, the one that it gets when placed. */
+    private ReplicaSet replicasOf(KeyspaceLocation location) {
+        int copies = Math.min(cluster().voters().size(), ReplicaSet.COPIES_MAX);
+        return location.placed().orElseGet(() -> ReplicaSet.of(copies, cluster()));
+    }
+
+    private boolean isDamagedEverywhere(KeyspaceLocation location, ClusterSurvey survey) {
+        return survey.areAllDamaged(membersHolding(location), location.group());
+    }
+
+    /** The members that are left may only have been the empty targets of moves. */
+    private boolean hasNoDataLeft(KeyspaceLocation location, ClusterSurvey survey) {
+        return replicasOf(location).hasNoMajorityIn(cluster())
+                && survey.areAllEmpty(membersHolding(location), location.group());
+    }
+
+    private Set<NodeId> membersHolding(KeyspaceLocation location) {
+        var holders = new TreeSet<>(replicasOf(location).nodes());
+        holders.retainAll(cluster().ids());
+        return holders;
+    }
+
+    /**
+     * A group gets as many of its copies as it can. The planner adds the others later. A group that
+     * still has replicas is first marked as lost, which is all that a deletion under way needs.
+     */
+    private List<PlacementChange> plan(List<KeyspaceLocation> lost) {
+        int version = ClusterVersion.WITH_SAFE_RECOVERY;
+        if (!lost.isEmpty() && first.state().clusterVersion() < version)
+            throw GrpcErrors.unsupported(
+                    ClusterVersion.neededFor("the recovery of a lost group", version)
+                            + "; not done");
+        List<PlacementChange> changes = new ArrayList<>();
+        List<NodeId> reserved = new ArrayList<>();
+        for (KeyspaceLocation location : lost) {
+            ReplicaSet set = replicasOf(location);
+            if (location.placed().isEmpty())
+                changes.add(
+                        new PlacementChange.SetCopies(
+                                location.group(), set.copies(), cluster().ids()));
+            if (!set.hasNoReplicaIn(cluster())) {
+                changes.add(new PlacementChange.MarkLost(location.group(), set.moves()));
+                set = set.lost();
+            }
+            if (location.isDeleting()) continue;
+            InitialReplicas founders =
+                    InitialReplicas.choose(
+                            localGroups.placement().clusterState(), set.copies(), reserved);
+            if (founders.voters().isEmpty())
+                throw ApiError.UNFIT_CHANGE.notDone(founders.whyTooFew().orElseThrow());
+            reserved.addAll(founders.voters());
+            reserved.addAll(founders.learners());
+            changes.add(
+                    new PlacementChange.Recreate(
+                            location.group(),
+                            set.moves(),
+                            founders.voters(),
+                            founders.learners(),
+                            LostGroups.revisionAbove(location, markOf(location))));
+        }
+        return changes;
+    }
+
+    /** A cluster that has begun with an older release may have lost a group without a mark. */
+    private long markOf(KeyspaceLocation lost) {
+        KeyValueMachine state = first.state();
+        long mark =
+                Math.max(
+                        state.revisionMarks().of(lost.keyspace().name()),
+                        state.revisionMarks().ofCluster(state.revision()));
+        List<LineageTable.History> lineage = state.lineage().committed();
+        boolean hasAllMarks =
+                !lineage.isEmpty()
+                        && lineage.getFirst().origin() == LineageTable.Origin.NEW_CLUSTER;
+        return hasAllMarks ? mark : Math.max(mark, LostGroups.assumedMark(lost, state.epoch()));
+    }
+
+    /** Proposes the changes from an index on. One that no longer fits has no effect. */
+    private void propose(
+            List<PlacementChange> changes,
+            int index,
+            RecoverKeyspaceResponse.Builder response,
+            StreamObserver<RecoverKeyspaceResponse> call) {
+        if (index == changes.size()) {
+            response.setHeader(context.headers().ofChange(first.position()));
+            Responses.send(call, response.build());
+            return;
+        }
+        PlacementChange change = changes.get(index);
+        var next =
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome outcome, ReplicaPosition position) {
+                        if (isInEffect(change)) propose(changes, index + 1, response, call);
+                        else failed(new Failure.ChangeInProgress());
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        var partly =
+                                new Failure.OutcomeUnknown("only some groups have begun again");
+                        Responses.fail(call, context.failures().of(index == 0 ? failure : partly));
+                    }
+                };
+        var command = new Command.ChangePlacement(change);
+        first.mailbox().post(new ReplicaInput.Write(CommandCodec.encode(command), next));
+    }
+
+    private boolean isInEffect(PlacementChange change) {
+        return switch (change) {
+            case PlacementChange.MarkLost mark -> isLost(mark.group());
+            case PlacementChange.Recreate recreate -> !isLost(recreate.group());
+            case PlacementChange _ -> true;
+        };
+    }
+
+    private boolean isLost(GroupId group) {
+        return first.state()
+                .directory()
+                .replicasOf(group)
+                .filter(set -> set.hasNoReplicaIn(cluster()))
+                .isPresent();
+    }
+}

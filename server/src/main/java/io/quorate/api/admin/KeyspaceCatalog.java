@@ -1,0 +1,195 @@
+package io.quorate.api.admin;
+
+import io.quorate.api.ring.RingKeyspaceService;
+import io.quorate.api.ring.ServedRing;
+import io.quorate.call.ApiError;
+import io.quorate.call.WireKeys;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
+import io.quorate.replica.placement.NodeReports;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+
+/** Looks keyspaces up in a group's state, and describes them to clients. Runs on the event loop. */
+record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
+
+    /**
+     * The replica set of a quorum keyspace; empty for other keyspaces. Always empty outside group
+     * 1, because only that group stores the keyspace directory.
+     */
+    Optional<Ring> ringOf(int keyspace) {
+        return group.state().directory().locations().stream()
+                .filter(home -> home.keyspace().id() == keyspace)
+                .findAny()
+                .flatMap(KeyspaceLocation::ring);
+    }
+
+    /**
+     * The quorum keyspace with this name. Always empty if this object serves a group other than
+     * group 1, because only group 1 alters and deletes quorum keyspaces.
+     */
+    Optional<Keyspace> quorumKeyspace(String name) {
+        return localGroups
+                .directory()
+                .named(name)
+                .filter(home -> group.id().isFirst() && home.ring().isPresent())
+                .map(KeyspaceLocation::keyspace);
+    }
+
+    /**
+     * The keyspace with this name, if group 1 must delete it in place of a group. That holds for a
+     * quorum keyspace, a partitioned one, and for a placed group most of whose nodes were removed
+     * from the cluster.
+     */
+    Optional<Keyspace> deletedByDirectory(String name) {
+        Members cluster = group.engineView().members();
+        return localGroups
+                .directory()
+                .named(name)
+                .filter(
+                        home ->
+                                group.id().isFirst()
+                                        && (home.ring().isPresent()
+                                                || home.partition().isPresent()
+                                                || home.placed()
+                                                        .filter(set -> set.hasNoMajorityIn(cluster))
+                                                        .isPresent()))
+                .map(KeyspaceLocation::keyspace);
+    }
+
+    /** The location of a partitioned keyspace's first partition. Always empty outside group 1. */
+    Optional<KeyspaceLocation> partitioned(String name) {
+        return group.state()
+                .directory()
+                .named(name)
+                .filter(location -> location.partition().isPresent());
+    }
+
+    /** Throws a gRPC error if a partitioned keyspace has this name. */
+    void requireNoPartitions(String name) {
+        Optional<KeyspaceLocation> first = partitioned(name);
+        if (first.isEmpty()) return;
+        String state =
+                first.get().isDeleting()
+                        ? "is being deleted, which ends when each partition has a leader: see"
+                                + " 'kvctl placement'"
+                        : "exists";
+        throw ApiError.KEYSPACE_EXISTS.notDone("keyspace '" + name + "' " + state);
+    }
+
+    /** The protobuf description of a keyspace that is listed in this group's state. */
+    io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
+        var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
+        partitioned(keyspace.name())
+                .flatMap(KeyspaceLocation::partition)
+                .ifPresent(
+                        partition ->
+                                plain.setPartitioning(WireKeys.partitioner(partition).toWire()));
+        if (keyspace.limits().historyBytesMax() > 0)
+            plain.setHistoryBytes(group.state().keyspaces().history().bytes());
+        if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
+        for (ServedRing held : localGroups.rings().get()) {
+            if (held.keyspace().id() == keyspace.id())
+                return RingKeyspaceService.toWire(held, keyspace, ringOf(keyspace.id())).toBuilder()
+                        .setSizeUnknown(!held.knowsSize())
+                        .build();
+        }
+        ringOf(keyspace.id()).map(RingKeyspaceService::toWire).ifPresent(plain::setRing);
+        return plain.build();
+    }
+
+    /** The group that the keyspace directory lists for a keyspace; this group if it lists none. */
+    private GroupId groupOf(Keyspace keyspace) {
+        return group.state()
+                .directory()
+                .named(keyspace.name())
+                .map(KeyspaceLocation::group)
+                .orElse(group.id());
+    }
+
+    /**
+     * The keyspaces of the cluster that pass a filter. Group 1 lists their names. A keyspace's
+     * details come from the local replica of its group, or else from that group's last report.
+     */
+    List<io.quorate.v1.Keyspace> keyspaces(IntPredicate isWanted) {
+        Map<GroupId, ServedGroup> held =
+                localGroups.groups().get().stream()
+                        .collect(Collectors.toMap(ServedGroup::id, each -> each));
+        Map<Integer, List<KeyspaceLocation>> homes =
+                group.state().directory().locations().stream()
+                        .collect(Collectors.groupingBy(location -> location.keyspace().id()));
+        List<io.quorate.v1.Keyspace> all = new ArrayList<>();
+        for (Keyspace listed : group.state().keyspaces().all()) {
+            if (!isWanted.test(listed.id())) continue;
+            List<KeyspaceLocation> locations = homes.getOrDefault(listed.id(), List.of());
+            // Only some partitions may be left, and their sum would pass for the keyspace.
+            if (locations.stream().anyMatch(KeyspaceLocation::isDeleting)) continue;
+            List<io.quorate.v1.Keyspace> parts =
+                    locations.isEmpty()
+                            ? List.of(toWire(listed))
+                            : locations.stream()
+                                    .flatMap(location -> current(location, held).stream())
+                                    .toList();
+            if (!parts.isEmpty()) all.add(WireKeys.sum(parts).build());
+        }
+        return all;
+    }
+
+    /** What a group or ring holds now; empty if it has deleted its keyspace. */
+    private Optional<io.quorate.v1.Keyspace> current(
+            KeyspaceLocation location, Map<GroupId, ServedGroup> held) {
+        GroupId id = location.group();
+        Keyspace listed = location.keyspace();
+        if (location.ring().isPresent())
+            return group.state().keyspaces().named(listed.name()).map(this::toWire);
+        ServedGroup home = held.get(id);
+        Optional<ReplicaSet> placed = localGroups.directory().replicasOf(id);
+        boolean hasData = home != null && home.state().applied().index() > 0;
+        if (hasData
+                && placed.stream()
+                        .allMatch(set -> !set.isLost() && home.serves(localGroups.directory())))
+            return home.state().keyspaces().named(listed.name()).map(this::toWire);
+        Optional<NodeReports.Leader> leader =
+                placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
+        if (leader.isEmpty()) return Optional.of(withoutSize(location));
+        // The last report of a silent leader may lack any number of writes. Its numbers stay in the
+        // response, because a client before 0.5.0 would show their absence as an empty keyspace.
+        boolean isSilent = !localGroups.placement().reports().isUp(leader.get().node());
+        return leader.get()
+                .report()
+                .contents()
+                .map(contents -> listed.with(contents.limits()).with(contents.usage()))
+                .map(last -> isSilent ? withUnknownSize(location, last) : toWire(last));
+    }
+
+    /** Describes a keyspace or partition whose group is lost, or has not reported to this node. */
+    private io.quorate.v1.Keyspace withoutSize(KeyspaceLocation location) {
+        return withUnknownSize(location, location.keyspace());
+    }
+
+    private io.quorate.v1.Keyspace withUnknownSize(KeyspaceLocation location, Keyspace lastKnown) {
+        Members cluster = group.engineView().members();
+        return toWire(lastKnown).toBuilder()
+                .setSizeUnknown(true)
+                .setLost(location.placed().filter(set -> set.hasNoReplicaIn(cluster)).isPresent())
+                .build();
+    }
+
+    /** Describes a keyspace that group 1 is about to delete in place of its placed group. */
+    Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
+        return group.state()
+                .directory()
+                .named(name)
+                .filter(location -> location.placed().isPresent())
+                .map(this::withoutSize);
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.api.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.call.Observers;
+import io.quorate.core.engine.GroupId;
+import io.quorate.transport.Responses;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds back the response to the deletion of a keyspace that has its own group. Its name is free
+ * only when group 1 has dropped that group too. Runs on the event loop.
+ */
+final class NameRelease {
+
+    /** How long the response to a keyspace deletion may wait for the name to become reusable. */
+    private static final long NAME_RELEASE_SECONDS_MAX = 2;
+
+    private final GroupId group;
+    private final EventLoop loop;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    NameRelease(GroupId group, EventLoop loop) {
+        this.group = group;
+        this.loop = loop;
+    }
+
+    /** Delays the response to a keyspace's deletion until the client can reuse the name. */
+    <T> StreamObserver<T> afterNameIsFree(StreamObserver<T> call) {
+        if (group.isFirst()) return call;
+        return Observers.of(
+                deleted -> {
+                    var _ = end.thenRun(() -> Responses.send(call, deleted));
+                    var _ = loop.schedule(this::ended, NAME_RELEASE_SECONDS_MAX, TimeUnit.SECONDS);
+                },
+                call::onError);
+    }
+
+    /**
+     * Called when this node stops serving the group. If the group's keyspace was deleted, its name
+     * can now be reused. So this method sends the responses to the delete requests, which were held
+     * back until now.
+     */
+    void ended() {
+        end.complete(null);
+    }
+}

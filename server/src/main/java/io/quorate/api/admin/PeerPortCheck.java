@@ -1,0 +1,48 @@
+package io.quorate.api.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.users.AuthService;
+import io.quorate.call.ApiError;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+
+/**
+ * Allows turning authentication on only if no member accepts plain-text peers from other machines.
+ * Anyone who reaches such a peer port can impersonate a member, and so any user. Runs on the event
+ * loop.
+ */
+public record PeerPortCheck(ServedGroup first, GrpcErrors failures, ClusterSurveyor surveyor)
+        implements AuthService.Precondition {
+
+    @Override
+    public void require(StreamObserver<?> call, Runnable then) {
+        first.requireLeader(failures);
+        if (first.state().clusterVersion() < ClusterVersion.WITH_USERS) {
+            throw GrpcErrors.unsupported(
+                    "users need cluster version "
+                            + ClusterVersion.WITH_USERS
+                            + ", which comes when all members are upgraded and connected;"
+                            + " not done");
+        }
+        surveyor.survey(
+                call,
+                survey -> {
+                    first.engineView().members().ids().forEach(member -> check(member, survey));
+                    then.run();
+                });
+    }
+
+    private static void check(NodeId member, ClusterSurvey survey) {
+        if (!survey.responders().contains(member))
+            throw ApiError.UNFIT_CHANGE.notDone(
+                    member
+                            + " does not answer, so it may take peers in plain text:"
+                            + " start or remove it");
+        if (survey.takesPlainPeers(member))
+            throw ApiError.UNFIT_CHANGE.notDone(
+                    member
+                            + " takes peers in plain text beyond loopback:"
+                            + " restart it with --peer-tls only");
+    }
+}

@@ -1,0 +1,108 @@
+package io.quorate.api.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+import io.quorate.transport.Responses;
+import io.quorate.v1.RecoverKeyspaceResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys, or
+ * whose replicas have all lost data. The keyspace goes on with what the responding ones have. Only
+ * an operator may request it; a replica never starts it. Runs on the event loop of group 1's
+ * leader.
+ */
+record RingRecovery(GroupContext context, ServedGroup first) {
+
+    /** Gives up the removed replicas that are not up, or only names them. */
+    void recover(
+            KeyspaceLocation home,
+            boolean acceptsLoss,
+            ClusterSurvey survey,
+            StreamObserver<RecoverKeyspaceResponse> call) {
+        Ring ring = home.ring().orElseThrow();
+        Set<NodeId> up = survey.responders();
+        List<NodeId> silent = absent(ring.at(Ring.Stage.LEAVING), up);
+        List<NodeId> remaining = ring.holders().stream().filter(up::contains).toList();
+        var response =
+                RecoverKeyspaceResponse.newBuilder()
+                        .addAllGivenUp(GroupsService.names(silent))
+                        .addAllRemaining(GroupsService.names(remaining))
+                        .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
+        response.setIncomplete(survey.isIncomplete(home.group()));
+        // The holders that remain may turn out to be incomplete.
+        boolean mayBeIncomplete =
+                response.getIncomplete() || (!silent.isEmpty() && !survey.isServed(home.group()));
+        List<Command> commands = plan(home, silent);
+        int version = ClusterVersion.WITH_SAFE_RECOVERY;
+        if (mayBeIncomplete && first.state().clusterVersion() >= version) {
+            if (commands.isEmpty()) commands.add(new Command.BeginHistory());
+            commands.add(1, new Command.ChangeRing(home.group(), new RingChange.Recover()));
+        } else if (response.getIncomplete() && silent.isEmpty()) {
+            throw GrpcErrors.unsupported(
+                    ClusterVersion.neededFor("the recovery of incomplete replicas", version)
+                            + "; not done");
+        }
+        propose(acceptsLoss ? commands : List.of(), response, call);
+    }
+
+    private static List<NodeId> absent(List<NodeId> nodes, Set<NodeId> up) {
+        return nodes.stream().filter(node -> !up.contains(node)).toList();
+    }
+
+    /** A new history begins first, so that retention keeps the last backup with the lost keys. */
+    private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
+        List<Command> commands = new ArrayList<>();
+        if (!leavers.isEmpty() && first.state().clusterVersion() >= ClusterVersion.WITH_HISTORY_IDS)
+            commands.add(new Command.BeginHistory());
+        for (NodeId leaver : leavers) {
+            int seat = home.ring().orElseThrow().seatOf(leaver).orElseThrow();
+            commands.add(new Command.ChangeRing(home.group(), new RingChange.Left(seat)));
+        }
+        return commands;
+    }
+
+    private void propose(
+            List<Command> commands,
+            RecoverKeyspaceResponse.Builder response,
+            StreamObserver<RecoverKeyspaceResponse> call) {
+        if (commands.isEmpty()) {
+            response.setHeader(context.headers().ofChange(first.position()));
+            Responses.send(call, response.build());
+            return;
+        }
+        var next =
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome outcome, ReplicaPosition position) {
+                        propose(commands.subList(1, commands.size()), response, call);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        boolean hasGivenUpSome = commands.size() < response.getGivenUpCount();
+                        var partly = new Failure.OutcomeUnknown("only some replicas are given up");
+                        Responses.fail(
+                                call, context.failures().of(hasGivenUpSome ? partly : failure));
+                    }
+                };
+        first.mailbox()
+                .post(new ReplicaInput.Write(CommandCodec.encode(commands.getFirst()), next));
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorate.api.admin;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.quorate.v1.MaintenanceGrpc;
+import io.quorate.v1.ReadSnapshotRequest;
+import io.quorate.v1.ReadSnapshotResponse;
+import io.quorate.v1.ReleaseSnapshotRequest;
+import io.quorate.v1.ReleaseSnapshotResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Passes each read and release of a backup's snapshot to the service that took the snapshot. These
+ * calls belong to the node and not to a group, so a backup goes on after its replica has moved
+ * away. Runs on the event loop.
+ */
+public final class SnapshotReads {
+
+    /** The service of group 1 is the first. It refuses the calls for unknown snapshots. */
+    private final List<MaintenanceService> services = new ArrayList<>();
+
+    public void add(MaintenanceService service) {
+        services.removeIf(MaintenanceService::isStopped);
+        services.add(service);
+    }
+
+    public ServerServiceDefinition bind() {
+        return ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME)
+                .addMethod(
+                        MaintenanceGrpc.getReadSnapshotMethod(),
+                        ServerCalls.asyncUnaryCall(this::read))
+                .addMethod(
+                        MaintenanceGrpc.getReleaseSnapshotMethod(),
+                        ServerCalls.asyncUnaryCall(this::release))
+                .build();
+    }
+
+    private void read(ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {
+        holderOf(request.getSnapshot()).readSnapshot(request, responses);
+    }
+
+    private void release(
+            ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> responses) {
+        holderOf(request.getSnapshot()).releaseSnapshot(request, responses);
+    }
+
+    private MaintenanceService holderOf(ByteString snapshot) {
+        return services.stream()
+                .filter(service -> service.holds(snapshot))
+                .findFirst()
+                .orElseGet(services::getFirst);
+    }
+
+    /** Refuses the waiting calls of all groups, because the node stops. */
+    public void stop() {
+        services.forEach(MaintenanceService::stop);
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.api.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.call.ApiError;
+import io.quorate.call.Observers;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
+import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.StoreCapacity;
+import io.quorate.transport.Responses;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the members within their limits on stores. It counts the keyspaces whose creation is still
+ * in the log too. Runs on the event loop.
+ */
+final class StoreReservations {
+
+    private final ServedGroup group;
+    private final PeerDirectory peers;
+
+    /** The routes of the keyspace creations that are proposed but not yet answered. */
+    private final List<Route> pendingCreations = new ArrayList<>();
+
+    StoreReservations(ServedGroup group, PeerDirectory peers) {
+        this.group = group;
+        this.peers = peers;
+    }
+
+    /** A new list that has each node once for each store that is reserved on it. */
+    List<NodeId> reservedNodes() {
+        List<NodeId> reserved = new ArrayList<>();
+        pendingCreations.forEach(route -> reserved.addAll(nodesOf(route)));
+        return reserved;
+    }
+
+    /**
+     * Reserves capacity for new groups or rings until the call is answered. Throws a gRPC error if
+     * one of the members that would hold them is at its limit.
+     */
+    <T> StreamObserver<T> reserve(
+            String name, List<? extends Route> added, StreamObserver<T> call) {
+        if (group.state().keyspaces().named(name).isPresent()) return call;
+        List<Route> routes = new ArrayList<>(pendingCreations);
+        routes.addAll(added);
+        group.state().directory().locations().forEach(location -> routes.add(location.route()));
+        Map<NodeId, Long> held =
+                routes.stream()
+                        .flatMap(route -> nodesOf(route).stream())
+                        .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
+        for (NodeId member :
+                added.stream().flatMap(route -> nodesOf(route).stream()).distinct().toList()) {
+            long stores = held.get(member);
+            StoreCapacity capacity = peers.capacity(member);
+            if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
+                throw ApiError.KEYSPACE_FULL.notDone(capacity.explain(member));
+            if (stores > Directory.LOCATIONS_MAX && group.state().directory().hasPlacedGroups())
+                throw ApiError.KEYSPACE_FULL.notDone(
+                        member
+                                + " holds "
+                                + Directory.LOCATIONS_MAX
+                                + " groups, which is the most: add members");
+        }
+        pendingCreations.addAll(added);
+        return Observers.of(
+                created -> {
+                    added.forEach(pendingCreations::remove);
+                    Responses.send(call, created);
+                },
+                refusal -> {
+                    added.forEach(pendingCreations::remove);
+                    call.onError(refusal);
+                });
+    }
+
+    /** The nodes that hold a store of a group or ring. */
+    SortedSet<NodeId> nodesOf(Route route) {
+        return route instanceof Route.InGroup inGroup && inGroup.placed().isPresent()
+                ? inGroup.placed().get().nodes()
+                : group.engineView().members().ids();
+    }
+}

@@ -1,0 +1,34 @@
+package io.quorate.api.admin;
+
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.state.KeyValueMachine;
+
+/** Refuses a feature until all members support it, as during a rolling upgrade. */
+record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
+
+    /** Throws a gRPC error unless the cluster can have placed groups. */
+    void requirePlacement() {
+        require("placement", ClusterVersion.WITH_PLACEMENT);
+    }
+
+    /** Throws a gRPC error unless all members support {@link ClusterVersion#WITH_RING_TYPES}. */
+    void requireRingTypes(String feature) {
+        require(feature, ClusterVersion.WITH_RING_TYPES);
+    }
+
+    /**
+     * Throws a gRPC error unless the cluster has {@link ClusterVersion#WITH_TENANTS}. A new group
+     * raises its own version a moment after its election, so group 1's counts too.
+     */
+    void requireTenants(String feature) {
+        if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)
+            require(feature, ClusterVersion.WITH_TENANTS);
+    }
+
+    /** Throws a gRPC error unless the group has this cluster version. */
+    void require(String feature, int version) {
+        if (state.clusterVersion() < version)
+            throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");
+    }
+}

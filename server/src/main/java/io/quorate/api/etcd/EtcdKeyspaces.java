@@ -1,0 +1,168 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.Router;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.KeyspaceSelector;
+import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.ApiError;
+import io.quorate.call.EtcdError;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.ErrorReason;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds the keyspace that a call of etcd's API means, and waits until the {@link Router} has a
+ * place for the call. To etcd's clients, a keyspace with a group of its own is a whole etcd
+ * cluster. Runs on the event loop.
+ */
+final class EtcdKeyspaces {
+
+    private final EtcdNode ofDefault;
+    private final AccessControl access;
+    private final Map<GroupId, EtcdGroup> groups = new HashMap<>();
+
+    EtcdKeyspaces(EtcdNode ofDefault) {
+        this.ofDefault = ofDefault;
+        this.access = ofDefault.dispatcher().access();
+        groups.put(GroupId.FIRST, ofDefault.first());
+    }
+
+    EtcdNode ofDefault() {
+        return ofDefault;
+    }
+
+    void add(EtcdGroup group) {
+        groups.put(group.id, group);
+    }
+
+    void remove(GroupId group) {
+        Optional.ofNullable(groups.remove(group)).ifPresent(EtcdGroup::drop);
+    }
+
+    /** Whether a call means the default keyspace for every user. */
+    boolean isOfDefault(EtcdCaller caller) {
+        return caller.named().isEmpty() && !access.hasHomes();
+    }
+
+    /**
+     * This node as a caller's keyspace sees it. For a stream that requires a leader, this also
+     * waits for an election. Only that wait ends a forwarded stream with "no leader": see {@link
+     * ResumableStream}.
+     */
+    CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
+        long startNanos = System.nanoTime();
+        boolean needsLeader = caller.needsLeader() && !method.getType().serverSendsOneMessage();
+        return (needsLeader ? selectDespiteElection(caller, startNanos) : select(caller))
+                .thenCompose(
+                        keyspace ->
+                                new RetryLoop<>(
+                                                ofDefault.loop(),
+                                                () ->
+                                                        completedFuture(
+                                                                locate(keyspace, needsLeader)),
+                                                why ->
+                                                        isWorthWaiting(why)
+                                                                && RetryLoop.hasTime(startNanos))
+                                        .start());
+    }
+
+    /** An election in group 1, which confirms the caller's rights, must not end a stream. */
+    private CompletableFuture<SelectedKeyspace> selectDespiteElection(
+            EtcdCaller caller, long startNanos) {
+        var selected =
+                new RetryLoop<>(
+                        ofDefault.loop(),
+                        () -> select(caller),
+                        why ->
+                                EtcdErrors.has(why, ErrorReason.NOT_CONFIRMED)
+                                        && RetryLoop.hasTime(startNanos));
+        return EtcdErrors.fallBack(
+                selected.start(),
+                ErrorReason.NOT_CONFIRMED,
+                () -> failedFuture(EtcdError.NO_LEADER.exception()));
+    }
+
+    private EtcdNode locate(SelectedKeyspace keyspace, boolean needsLeader) {
+        return switch (ofDefault.dispatcher().router().routeEtcd(keyspace)) {
+            case LOCAL -> {
+                EtcdGroup group = groups.get(keyspace.group());
+                group.availability().begin();
+                yield ofDefault.in(keyspace, group);
+            }
+            case REPLICA -> {
+                if (needsLeader && !isHealthy(keyspace)) throw EtcdError.NO_LEADER.exception();
+                yield ofDefault.in(keyspace, ofDefault.first());
+            }
+            case LOCAL_LATER -> throw EtcdAvailability.turnedAway();
+        };
+    }
+
+    /** Whether a failure of {@link #locate} ends with an election, or when the group is open. */
+    private static boolean isWorthWaiting(StatusRuntimeException why) {
+        return EtcdAvailability.isTurnedAway(why.getStatus())
+                || EtcdError.NO_LEADER.is(why.getStatus());
+    }
+
+    /**
+     * Compares a header with the port's keyspace only for a caller who may see that keyspace.
+     * Others could otherwise try out its name.
+     */
+    private CompletableFuture<SelectedKeyspace> select(EtcdCaller caller) {
+        Optional<String> wanted = caller.portKeyspace().or(caller::named);
+        return caller.authenticate(access, GroupId.FIRST)
+                .thenCompose(authorizer -> select(authorizer.selector(), wanted))
+                .thenApply(
+                        keyspace -> {
+                            if (wanted.equals(caller.named())) return keyspace;
+                            throw ApiError.PERMISSION_DENIED.notDone(
+                                    "this port serves another keyspace");
+                        });
+    }
+
+    private static CompletableFuture<SelectedKeyspace> select(
+            KeyspaceSelector selector, Optional<String> named) {
+        var found = new CompletableFuture<SelectedKeyspace>();
+        selector.select(
+                named,
+                found::completeExceptionally,
+                keyspace -> found.complete(keyspace.orElse(SelectedKeyspace.DEFAULT)));
+        return found;
+    }
+
+    private Optional<EtcdGroup> served(GroupId group) {
+        return Optional.ofNullable(groups.get(group)).filter(EtcdGroup::serves);
+    }
+
+    /** The keyspace of a health check. A port's needs no credential, so its name stays hidden. */
+    CompletableFuture<SelectedKeyspace> ofHealthCheck(EtcdCaller caller) {
+        if (caller.portKeyspace().isEmpty()) return select(caller);
+        String name = caller.portKeyspace().get();
+        return access.rights()
+                .select(name)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(
+                        () ->
+                                CompletableFuture.failedFuture(
+                                        ApiError.KEYSPACE_NOT_FOUND.notDone(
+                                                "the keyspace of this port does not exist")));
+    }
+
+    /** Whether a keyspace's group has a leader that this node can work with. */
+    boolean isHealthy(SelectedKeyspace keyspace) {
+        EtcdGroup first = ofDefault.first();
+        if (first.isFenced() || first.isExcluded()) return false;
+        return served(keyspace.group())
+                .map(group -> group.hasLeader() && !group.availability().wasBehind())
+                .orElseGet(
+                        () -> ofDefault.dispatcher().router().hasLeaderElsewhere(keyspace.group()));
+    }
+}

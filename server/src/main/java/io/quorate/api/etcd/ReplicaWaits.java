@@ -1,0 +1,133 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.call.EtcdError;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.etcd.Etcd;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SkipRevisionsRequest;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Waits, for one call of etcd's API, until this member's replica may serve it: until the replica
+ * has caught up with its leader, has applied a write, or has a first revision. Runs on the event
+ * loop.
+ */
+record ReplicaWaits(EtcdCall call) {
+
+    /** Completes when this node has applied every write that was acknowledged before this call. */
+    CompletableFuture<Void> caughtUp() {
+        return await(this::catchUp, EtcdError.NO_LEADER);
+    }
+
+    private CompletableFuture<Boolean> catchUp() {
+        var isCurrent = new CompletableFuture<Boolean>();
+        node().group().sync.catchUp(isCurrent::complete);
+        return isCurrent;
+    }
+
+    /**
+     * Waits until this member has applied a write, and returns its header. etcd does the same, and
+     * its clients rely on that when they watch or read at the same member next.
+     */
+    CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
+        long revision = ofWrite.getRevision();
+        if (node().revision() >= revision) return completedFuture(node().header(revision));
+        return await(() -> hasApplied(revision), EtcdError.TIMED_OUT)
+                .thenApply(_ -> node().header(revision));
+    }
+
+    /**
+     * Waits until this node has applied a committed write's revision. The result is false if the
+     * wait fails, as during an election or when this node lags. The write stays committed.
+     */
+    private CompletableFuture<Boolean> hasApplied(long revision) {
+        // Once the replica has moved away, the next calls go to the leader, which has the write.
+        if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
+        var isApplied = new CompletableFuture<Boolean>();
+        var callback =
+                ReadCallback.of(
+                        (_, _) -> node().loop().execute(() -> isApplied.complete(true)),
+                        _ -> isApplied.complete(false));
+        node().group().mailbox.post(new ReplicaInput.ReadAtLeast(revision, callback));
+        return isApplied;
+    }
+
+    /** Whether this member may serve keys to the client without waiting. */
+    boolean isAdmittedNow() {
+        return node().availability().isServing() && node().revision() > 0;
+    }
+
+    /** Completes when this member may serve keys to the client. */
+    CompletableFuture<Void> isAdmitted() {
+        if (isAdmittedNow()) return completedFuture(null);
+        return node().availability().admit().thenCompose(_ -> hasRevision());
+    }
+
+    /** Like {@link #isAdmitted}, for a read that needs no leader. */
+    CompletableFuture<Void> isAdmittedLocally() {
+        if (isAdmittedNow()) return completedFuture(null);
+        return node().availability().admitLocal().thenCompose(_ -> hasRevision());
+    }
+
+    /**
+     * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
+     * "no revision". An empty group 1 gets revision 1 by setting a limit of the default keyspace to
+     * the value that it already has. Another group skips to it, unless the caller may only read.
+     */
+    private CompletableFuture<Void> hasRevision() {
+        if (node().revision() > 0) return completedFuture(null);
+        return caughtUp().thenCompose(_ -> createFirstRevision());
+    }
+
+    private CompletableFuture<Void> createFirstRevision() {
+        if (node().revision() > 0) return completedFuture(null);
+        if (!node().group().id.isFirst()) {
+            var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();
+            var skipped =
+                    call.ask(HistoryGrpc.getSkipRevisionsMethod(), skip)
+                            .thenCompose(done -> applied(done.getHeader()));
+            return EtcdErrors.recover(skipped, ErrorReason.PERMISSION_DENIED, call::header)
+                    .thenAccept(_ -> {});
+        }
+        // A no-op write that creates revision 1: it removes a key limit that was never set.
+        var noChange =
+                AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
+        return call.ask(KeyspacesGrpc.getAlterMethod(), noChange.build())
+                .thenCompose(altered -> applied(altered.getHeader()))
+                .thenAccept(_ -> {});
+    }
+
+    /**
+     * Repeats {@code wait} until it yields true. Fails with {@code tooLate} if the call gives up.
+     */
+    private CompletableFuture<Void> await(
+            Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate) {
+        long startNanos = System.nanoTime();
+        Supplier<CompletableFuture<Void>> attempt =
+                () ->
+                        wait.get()
+                                .thenAccept(
+                                        hasSucceeded -> {
+                                            if (!hasSucceeded) throw tooLate.exception();
+                                        });
+        return new RetryLoop<>(
+                        node().loop(),
+                        attempt,
+                        _ -> call.mayRetry(startNanos) && node().group().serves())
+                .start();
+    }
+
+    private EtcdNode node() {
+        return call.node();
+    }
+}

@@ -1,0 +1,226 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.netty.channel.EventLoop;
+import io.quorate.api.InnerCalls.InnerCall;
+import io.quorate.api.LocalCall;
+import io.quorate.api.MethodSpec;
+import io.quorate.api.group.ReadLevel;
+import io.quorate.auth.limit.RequestCost;
+import io.quorate.call.ApiError;
+import io.quorate.call.GrpcErrors;
+import io.quorate.v1.AddUserRequest;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.DumpKeysRequest;
+import io.quorate.v1.DumpLeasesRequest;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.SignInRequest;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * One request to Quorate's API on behalf of an etcd client. This class knows how long each attempt
+ * may take, and after which failures another one is safe. It reads responses until the call ends or
+ * {@code goesOn} returns false, and completes with the last response. Runs on the event loop.
+ */
+final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
+
+    /** The timeout of a request that must not be repeated. It equals etcd's request timeout. */
+    private static final long WRITE_MILLIS = 7_000;
+
+    /**
+     * The timeout of one attempt of an idempotent request, so that the request is retried if the
+     * leader hangs.
+     */
+    private static final long ATTEMPT_MILLIS = 2_000;
+
+    /** How often a renewal that is under way checks whether its leader was replaced. */
+    private static final long LEADER_CHECK_MILLIS = 100;
+
+    /** The timeout for one page of a keyspace's dump. */
+    private static final long DUMP_MILLIS = 60_000;
+
+    /** The timeout of a call with a password. On a busy member, hashing may queue for seconds. */
+    private static final long PASSWORD_MILLIS = 30_000;
+
+    private final EtcdCall call;
+    private final MethodDescriptor<Q, A> method;
+    private final Q request;
+    private final Predicate<A> goesOn;
+    private final BooleanSupplier isNextLocal;
+    private long startNanos = System.nanoTime();
+    private Optional<A> last = Optional.empty();
+
+    /** The attempt that is under way, with its result and its timer. */
+    private InnerCall<Q, A> attempt;
+
+    private CompletableFuture<A> result;
+    private Optional<Future<?>> timer = Optional.empty();
+    private boolean isLocal;
+
+    /** Whether the last failure may pass by itself, and the request is safe to send again. */
+    private boolean mayRepeat;
+
+    RetriedRequest(
+            EtcdCall call,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            Predicate<A> goesOn,
+            BooleanSupplier isNextLocal) {
+        this.call = call;
+        this.method = method;
+        this.request = request;
+        this.goesOn = goesOn;
+        this.isNextLocal = isNextLocal;
+    }
+
+    CompletableFuture<A> send() {
+        return retryLoop().start();
+    }
+
+    /** Goes on after a first attempt, begun at {@code firstNanos}, has failed. */
+    CompletableFuture<A> sendAgain(long firstNanos, StatusRuntimeException failure) {
+        startNanos = firstNanos;
+        return retryLoop().startAfter(classify(failure));
+    }
+
+    private RetryLoop<A> retryLoop() {
+        return new RetryLoop<>(call.node().loop(), this::nextAttempt, _ -> retries());
+    }
+
+    private CompletableFuture<A> nextAttempt() {
+        isLocal = isNextLocal.getAsBoolean();
+        mayRepeat = false;
+        result = new CompletableFuture<>();
+        attempt = call.newInnerCall(method, this::inContext, this);
+        timer = timeoutMillis().map(this::startTimer);
+        MethodSpec<Q> spec = EtcdMethods.spec(method);
+        call.start(attempt, isLocal ? spec.asLocalRead() : spec, request);
+        return result;
+    }
+
+    private Context inContext(Context ofCall) {
+        return isLocal ? ofCall.withValue(ReadLevel.IS_LOCAL, true) : ofCall;
+    }
+
+    private boolean retries() {
+        if (!mayRepeat || !call.mayRetry(isQueuedForLock() ? System.nanoTime() : startNanos))
+            return false;
+        call.meter().holdAtLeast(RequestCost.bytesOf(request));
+        return true;
+    }
+
+    @Override
+    public void received(A response) {
+        last = Optional.of(response);
+        try {
+            if (goesOn.test(response)) return;
+            attempt.cancel();
+            result.complete(response);
+        } catch (StatusRuntimeException refusal) {
+            attempt.cancel();
+            result.completeExceptionally(refusal);
+        }
+    }
+
+    @Override
+    public void ended(Optional<StatusRuntimeException> failure) {
+        timer.ifPresent(running -> running.cancel(false));
+        if (failure.isEmpty()) result.complete(last.orElse(null));
+        else result.completeExceptionally(classify(failure.get()));
+    }
+
+    /** Decides whether an attempt may be repeated, and returns the error for the client if not. */
+    private StatusRuntimeException classify(StatusRuntimeException failure) {
+        mayRepeat =
+                last.isEmpty()
+                        && (isTransient(GrpcErrors.detailOf(failure))
+                                || EtcdAvailability.isTurnedAway(failure.getStatus()));
+        if (!mayRepeat || !call.node().group().isExcluded()) return failure;
+        // A member that was removed, or has lost its disk, sends its client to another.
+        mayRepeat = false;
+        return EtcdAvailability.turnedAway();
+    }
+
+    private void timeOut() {
+        attempt.cancel();
+        ended(Optional.of(ApiError.OUTCOME_UNKNOWN.exception("no answer in time")));
+    }
+
+    /** A renewal has no time to wait out a leader that hangs, once that has been replaced. */
+    private Future<?> startTimer(long millis) {
+        EventLoop loop = call.node().loop();
+        if (!(request instanceof KeepLeaseRequest))
+            return loop.schedule(this::timeOut, millis, MILLISECONDS);
+        var leader = call.node().group().engine.leader();
+        long deadline = System.nanoTime() + MILLISECONDS.toNanos(millis);
+        Runnable check =
+                () -> {
+                    if (System.nanoTime() - deadline >= 0
+                            || !leader.equals(call.node().group().engine.leader())) timeOut();
+                };
+        return loop.scheduleWithFixedDelay(
+                check, LEADER_CHECK_MILLIS, LEADER_CHECK_MILLIS, MILLISECONDS);
+    }
+
+    /** One attempt's timeout. Empty for reads, which are local and have their own timeout. */
+    private Optional<Long> timeoutMillis() {
+        // The replica limits a forwarded call itself, and pings notice if it has died.
+        if (EtcdMethods.isForwarded(method) || isLocal) return Optional.empty();
+        return switch (request) {
+            case GetRequest _, RangeRequest _ -> Optional.empty();
+            case AddUserRequest _, SetPasswordRequest _, SignInRequest _ ->
+                    Optional.of(PASSWORD_MILLIS);
+            case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
+            case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
+            case DumpKeysRequest _, DumpLeasesRequest _ -> Optional.of(DUMP_MILLIS);
+            default -> Optional.of(isIdempotent() ? ATTEMPT_MILLIS : WRITE_MILLIS);
+        };
+    }
+
+    /**
+     * Whether this is a lock or campaign request whose key is already in the lock's queue. As in
+     * etcd, such a request is retried without a time limit while the cluster elects a leader.
+     */
+    private boolean isQueuedForLock() {
+        return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
+                || (request instanceof CampaignRequest campaign
+                        && campaign.getCreateRevision() != 0);
+    }
+
+    private boolean isIdempotent() {
+        return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE);
+    }
+
+    /**
+     * Whether to retry after this failure. A write refused for overload is not retried, because its
+     * client may have given up. A write refused because its key is locked is retried.
+     */
+    private boolean isTransient(ErrorDetail detail) {
+        if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
+        return detail.getOutcome() == OperationOutcome.NOT_DONE
+                && switch (detail.getReason()) {
+                    case OVERLOADED ->
+                            isLocal
+                                    || request instanceof RangeRequest
+                                    || request instanceof DumpKeysRequest
+                                    || detail.getKeyLocked();
+                    case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
+                    default -> false;
+                };
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.api.etcd;
+
+import io.grpc.StatusRuntimeException;
+import io.netty.channel.EventLoop;
+import io.quorate.call.GrpcErrors;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Repeats an attempt until it succeeds, or fails for good. etcd's clients do not retry writes, so a
+ * member waits out an election for them. Runs on the event loop.
+ */
+final class RetryLoop<T> {
+
+    /** How long a member retries. That is etcd's request timeout, and longer than an election. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+
+    /** The pause between two attempts, unless the failure asks for a longer one. */
+    static final long PAUSE_MILLIS = 25;
+
+    private final EventLoop loop;
+    private final Supplier<CompletableFuture<T>> attempt;
+    private final Predicate<StatusRuntimeException> retries;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    /**
+     * @param attempt may throw a gRPC error, which counts as its failure
+     * @param retries whether to try again after a failure. It should ask {@link #hasTime}
+     */
+    RetryLoop(
+            EventLoop loop,
+            Supplier<CompletableFuture<T>> attempt,
+            Predicate<StatusRuntimeException> retries) {
+        this.loop = loop;
+        this.attempt = attempt;
+        this.retries = retries;
+    }
+
+    /** Whether an operation that started at this time may still be retried. */
+    static boolean hasTime(long startNanos) {
+        return System.nanoTime() - startNanos < TIMEOUT_NANOS;
+    }
+
+    /** Makes the first attempt at once. The result is that of the last attempt. */
+    CompletableFuture<T> start() {
+        next();
+        return result;
+    }
+
+    /** Goes on after a first attempt that was made elsewhere. */
+    CompletableFuture<T> startAfter(StatusRuntimeException failure) {
+        failed(failure);
+        return result;
+    }
+
+    private void next() {
+        try {
+            var _ = attempt.get().whenComplete(this::ended);
+        } catch (StatusRuntimeException refusal) {
+            failed(refusal);
+        }
+    }
+
+    private void ended(T value, Throwable failure) {
+        if (failure == null) result.complete(value);
+        else failed(EtcdApi.status(failure));
+    }
+
+    private void failed(StatusRuntimeException failure) {
+        if (!retries.test(failure)) {
+            result.completeExceptionally(failure);
+            return;
+        }
+        long millis = Math.max(PAUSE_MILLIS, GrpcErrors.detailOf(failure).getRetryAfterMs());
+        var _ = loop.schedule(this::next, millis, TimeUnit.MILLISECONDS);
+    }
+}

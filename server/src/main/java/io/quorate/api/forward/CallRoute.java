@@ -1,0 +1,35 @@
+package io.quorate.api.forward;
+
+import io.grpc.ServerCallHandler;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.placement.ReplicaSet;
+
+/**
+ * Where a call is served. {@code api.Router} decides that, and {@link Forwarder} carries it out.
+ *
+ * @param <Q> the type of the call's requests
+ * @param <A> the type of its responses
+ */
+public sealed interface CallRoute<Q, A> {
+
+    /** A service of this node serves the call, such as {@code KvService.put} of one group. */
+    record Local<Q, A>(ServerCallHandler<Q, A> service) implements CallRoute<Q, A> {}
+
+    /** This node follows in the call's group, and only the leader can serve the call. */
+    record Leader<Q, A>(GroupId group, Member leader) implements CallRoute<Q, A> {}
+
+    /**
+     * The call's group is placed on other nodes, and one of them gets the call.
+     *
+     * @param isRead whether the call changes nothing, so that it may be repeated after any failure
+     */
+    record Replica<Q, A>(GroupId group, Member node, ReplicaSet replicas, boolean isRead)
+            implements CallRoute<Q, A> {}
+
+    /** The client has named another member, as it does to ask each member for its status. */
+    record NamedMember<Q, A>(GroupId group, Member member) implements CallRoute<Q, A> {}
+
+    /** This node sends a part of the call to each partition of its keys, and merges the answers. */
+    record Split<Q, A>(ServerCallHandler<Q, A> merger) implements CallRoute<Q, A> {}
+}

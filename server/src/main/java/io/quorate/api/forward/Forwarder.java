@@ -1,0 +1,144 @@
+package io.quorate.api.forward;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.peer.PeerDirectory;
+import io.quorate.replica.api.Failure;
+import io.quorate.wire.KeyspaceHeader;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Starts a call where its {@link CallRoute} says: at a service of this node, or at another member's
+ * peer address. So a client needs to reach only one member. Runs on the event loop.
+ */
+public final class Forwarder {
+
+    /** The header by which a client of etcd asks for an error while there is no leader. */
+    public static final Metadata.Key<String> NEEDS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /**
+     * The trailer by which a replica marks an error of etcd's API as its own answer. Such an error
+     * has no details, so the forwarding node would otherwise take it for a broken connection.
+     */
+    public static final Metadata.Key<String> ANSWERED =
+            Metadata.Key.of("quorate-answered", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The client's headers that a replica needs, if this node has no replica of the group. */
+    private static final Set<Metadata.Key<?>> FOR_REPLICAS =
+            Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);
+
+    private final ForwardingChannels channels;
+    private final PeerDirectory peers;
+    private final NodeId self;
+
+    /** The forwarded streams that are open, so that a shutdown can end them in order. */
+    private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
+
+    private boolean isStopping;
+
+    public Forwarder(ForwardingChannels channels, PeerDirectory peers, NodeId self) {
+        this.channels = channels;
+        this.peers = peers;
+        this.self = self;
+    }
+
+    /** Starts a call on its route. Throws a gRPC error if the other member cannot be dialled. */
+    public <Q, A> ServerCall.Listener<Q> start(
+            CallRoute<Q, A> route, ServerCall<Q, A> call, Metadata headers) {
+        return switch (route) {
+            case CallRoute.Local<Q, A> local -> local.service().startCall(call, headers);
+            case CallRoute.Split<Q, A> split -> split.merger().startCall(call, headers);
+            case CallRoute.Leader<Q, A> leader -> track(toLeader(leader, call), route);
+            case CallRoute.Replica<Q, A> replica -> track(toReplica(replica, call, headers), route);
+            case CallRoute.NamedMember<Q, A> member -> toNamedMember(member, call);
+        };
+    }
+
+    private <Q, A> ForwardedCall<Q, A> toLeader(
+            CallRoute.Leader<Q, A> route, ServerCall<Q, A> call) {
+        var errors = new GrpcErrors(peers, route.group());
+        Supplier<StatusRuntimeException> unreachable =
+                () -> errors.of(new Failure.NotLeader(Optional.of(route.leader().id())));
+        return forward(call, new Metadata(), route.leader(), errors, unreachable);
+    }
+
+    private <Q, A> ForwardedCall<Q, A> toReplica(
+            CallRoute.Replica<Q, A> route, ServerCall<Q, A> call, Metadata headers) {
+        var errors = new GrpcErrors(peers, route.group());
+        Supplier<StatusRuntimeException> unreachable =
+                () ->
+                        isStopping
+                                ? errors.of(new Failure.ShuttingDown())
+                                : errors.unreachable(route.replicas().nodes());
+        var passed = new Metadata();
+        passed.merge(headers, FOR_REPLICAS);
+        ForwardedCall<Q, A> forwarded = forward(call, passed, route.node(), errors, unreachable);
+        forwarded.hideRedirects();
+        if (route.isRead()) forwarded.markAsRead();
+        return forwarded;
+    }
+
+    private <Q, A> ForwardedCall<Q, A> toNamedMember(
+            CallRoute.NamedMember<Q, A> route, ServerCall<Q, A> call) {
+        Member member = route.member();
+        var errors = new GrpcErrors(peers, route.group());
+        return forward(
+                call,
+                new Metadata(),
+                member,
+                errors,
+                () -> GrpcErrors.memberUnreachable(self, member.id()));
+    }
+
+    private <Q, A> ForwardedCall<Q, A> forward(
+            ServerCall<Q, A> call,
+            Metadata passed,
+            Member to,
+            GrpcErrors errors,
+            Supplier<StatusRuntimeException> unreachable) {
+        ForwardingChannels.Target target = channels.to(to).orElseThrow(unreachable);
+        return new ForwardedCall<>(channels, call, passed, target, errors, unreachable);
+    }
+
+    private <Q, A> ForwardedCall<Q, A> track(ForwardedCall<Q, A> call, CallRoute<Q, A> route) {
+        if (call.isUnary()) return call;
+        streams.put(call, route);
+        call.onEnd(() -> streams.remove(call));
+        return call;
+    }
+
+    /** Ends the streams to the leader of a group that this node no longer holds. */
+    public void endStreamsToLeaderOf(GroupId group) {
+        endStreams(
+                route ->
+                        route instanceof CallRoute.Leader<?, ?> leader
+                                && leader.group().equals(group));
+    }
+
+    /** Ends all forwarded streams, because the node stops. */
+    public void stop() {
+        isStopping = true;
+        endStreams(_ -> true);
+    }
+
+    /** Ends each stream once its pending requests are answered, so that no write is cut off. */
+    private void endStreams(Predicate<CallRoute<?, ?>> isEnding) {
+        new LinkedHashMap<>(streams)
+                .forEach(
+                        (stream, route) -> {
+                            if (isEnding.test(route)) stream.endEarly(new Failure.ShuttingDown());
+                        });
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.auth.limit;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A token bucket. It may go into debt, so a request of any size passes, and the next one waits
+ * longer. Not thread-safe.
+ */
+public final class TokenBucket {
+
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * The longest that a user's bucket may need to refill. Watch responses take tokens even from an
+     * empty bucket, and are never delayed, so without this cap the debt could grow without end.
+     */
+    private static final long USER_REFILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final double nanosPerToken;
+
+    /** A bucket that needs longer than this to refill has no token. */
+    private final long emptyNanos;
+
+    private final long refillNanosMax;
+
+    /** The time at which the bucket will be full again. */
+    private long fullNanos;
+
+    private TokenBucket(double nanosPerToken, long emptyNanos, long refillNanosMax, long nowNanos) {
+        this.nanosPerToken = nanosPerToken;
+        this.emptyNanos = emptyNanos;
+        this.refillNanosMax = refillNanosMax;
+        this.fullNanos = nowNanos;
+    }
+
+    /** A full bucket that holds one second's tokens. A {@code perSecond} of 0 means no limit. */
+    static TokenBucket perSecond(long perSecond, long nowNanos) {
+        double nanosPerToken = perSecond == 0 ? 0 : (double) SECOND_NANOS / perSecond;
+        return new TokenBucket(nanosPerToken, SECOND_NANOS - 1, USER_REFILL_NANOS_MAX, nowNanos);
+    }
+
+    /** A full bucket that holds {@code burst} tokens, and gains one a second. */
+    public static TokenBucket onePerSecond(int burst, long nowNanos) {
+        return new TokenBucket(
+                (double) SECOND_NANOS, (burst - 1) * SECOND_NANOS, Long.MAX_VALUE, nowNanos);
+    }
+
+    /** How long until the bucket has a token; 0 if it has one now. */
+    public long waitNanos(long nowNanos) {
+        return Math.max(0, fullNanos - nowNanos - emptyNanos);
+    }
+
+    public void take(long tokens, long nowNanos) {
+        double debt = Math.max(0, fullNanos - nowNanos) + Math.ceil(tokens * nanosPerToken);
+        fullNanos = nowNanos + (long) Math.min(debt, (double) refillNanosMax);
+    }
+}
