@@ -139,13 +139,28 @@ final class GroupState {
         return voterSets().anyMatch(set -> set.stream().filter(counts).count() >= writeQuorum(set));
     }
 
+    /**
+     * Whether the running voters were all added later, and have not received the group's log. None
+     * of them knows that it is a member, so none campaigns.
+     */
+    boolean hasOnlyOutsiders() {
+        List<String> running = voters().stream().filter(this::canVote).toList();
+        return !running.isEmpty()
+                && where(replica -> replica.getLastIndex() > 0 || replica.getCorrupt()).isEmpty()
+                && where(replica -> replica.getGroup().getRole() == Role.OUTSIDER)
+                        .containsAll(running);
+    }
+
     private boolean canElect() {
-        return voterSets()
-                .allMatch(
-                        set ->
-                                set.stream().filter(this::canVote).count()
-                                        >= Math.max(set.size() / 2, set.size() - writeQuorum(set))
-                                                + 1);
+        return !hasOnlyOutsiders()
+                && voterSets()
+                        .allMatch(
+                                set ->
+                                        set.stream().filter(this::canVote).count()
+                                                >= Math.max(
+                                                                set.size() / 2,
+                                                                set.size() - writeQuorum(set))
+                                                        + 1);
     }
 
     boolean canVote(String id) {

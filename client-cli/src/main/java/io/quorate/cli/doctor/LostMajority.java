@@ -117,7 +117,7 @@ final class LostMajority {
                 cluster.in(Node.State.UP).stream().map(cluster::siteOf).distinct().toList()) {
             Optional<Survivors> intact = inSite(site, LostMajority::isIntact);
             intact.ifPresent(ways::add);
-            inSite(site, node -> isIntact(node) || opensAgain(node))
+            inSite(site, node -> isIntact(node) || (opensAgain(node) && !isLastAndDamaged(node)))
                     .filter(Survivors::hasIntactFirstGroup)
                     .filter(more -> intact.stream().allMatch(more::keepsMoreThan))
                     .ifPresent(ways::add);
@@ -173,6 +173,18 @@ final class LostMajority {
                                                 && replica.getGroup().getRole() != Role.MENDING);
     }
 
+    /**
+     * Whether the only running member has a damaged store outside group 1. A restart may meet that
+     * damage again before a recovery is done, so the member goes on as the sole survivor.
+     */
+    private boolean isLastAndDamaged(Node node) {
+        return cluster.in(Node.State.UP).equals(List.of(node))
+                && cluster.status.getClusterVersion() >= VERSION_WITH_SAFE_RECOVERY
+                && !isIntact(node)
+                && opensAgain(node)
+                && node.replica(Groups.FIRST).filter(LostMajority::isDamaged).isEmpty();
+    }
+
     /** The recovery or promotion by which some members of a site can go on, if there is one. */
     private Optional<Survivors> inSite(String site, Predicate<Node> takesPart) {
         List<Node> members = cluster.membersOf(site);
@@ -206,8 +218,9 @@ final class LostMajority {
                 && (!isPlaced
                         || (isLastWay
                                 && cluster.status.getClusterVersion() >= VERSION_WITH_SAFE_RECOVERY
-                                && node.facts().getGroupsList().stream()
-                                        .anyMatch(Survivors::hasLostEntries)))
+                                && (isLastAndDamaged(node)
+                                        || node.facts().getGroupsList().stream()
+                                                .anyMatch(Survivors::hasLostEntries))))
                 && node.facts().getStatus().getMembersCount() > 0
                 && node.replica(Groups.FIRST)
                         .filter(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0)

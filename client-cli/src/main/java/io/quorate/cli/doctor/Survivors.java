@@ -136,7 +136,7 @@ final class Survivors {
         boolean mayLack = group.hasWriteQuorum(id -> !keepsLogOf(group, id));
         boolean mayLackUnseen =
                 group.hasWriteQuorum(id -> !keepsLogOf(group, id) && !hasToldWholeLog(group, id));
-        if (source.isEmpty() && (mayLack || group.hasNoCopy())) {
+        if (source.isEmpty() && (mayLack || group.hasNoCopy() || group.hasOnlyOutsiders())) {
             if (changes > 0) abandonedGroups++;
             lose(group, Loss.Extent.ALL, 0);
         } else if (mayLack && Math.max(changes, inBackup) > 0) {
@@ -179,10 +179,12 @@ final class Survivors {
         return kind == Step.Kind.PROMOTE_SITE;
     }
 
-    /** A sole survivor leaves a group with a damaged store stopped. */
+    /** A sole survivor leaves a group stopped if its store does not open. */
     private boolean canGoOn(GroupReplicaFacts replica) {
-        return replica.getLastIndex() > 0
-                && !(replica.getCorrupt() && kind == Step.Kind.SOLE_SURVIVOR);
+        boolean opens =
+                !replica.getCorrupt()
+                        || (replica.getGroup().getDamaged() && !replica.getUnopened());
+        return replica.getLastIndex() > 0 && (opens || kind != Step.Kind.SOLE_SURVIVOR);
     }
 
     /** Whether a replica gets all writes of a working group, once its clients have stopped. */

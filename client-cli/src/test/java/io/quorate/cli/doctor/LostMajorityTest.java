@@ -243,6 +243,29 @@ class LostMajorityTest {
     }
 
     @Test
+    void votersThatNeverGotAGroupsLogElectNoLeader() {
+        var cluster = new ClusterFacts("n1 n2 n3").group("orders").stop("n1");
+        for (String id : List.of("n2", "n3"))
+            cluster.replica(id, 2).clear().getGroupBuilder().setNumber(2).setRole(Role.OUTSIDER);
+        assertEquals("placement recover n1 | orders=all", cluster.firstStep("n1"));
+    }
+
+    @Test
+    void theLastMemberGoesOnAloneRatherThanRaceItsDamagedStore() {
+        var cluster =
+                new ClusterFacts("n1 n2 n3")
+                        .placed("orders", "n1", "n2", "n3")
+                        .stop("n1", "n2")
+                        .damage("n3", 2);
+        assertEquals(
+                List.of(
+                        "stop n3; n3 --sole-survivor; start n3 | "
+                                + FIRST
+                                + " orders=unreplicated"),
+                cluster.steps("n1", "n2"));
+    }
+
+    @Test
     void aDamagedMemberTakesPartWithoutScrubsIfItAloneHasAGroup() {
         var cluster =
                 new ClusterFacts("n1 n2 n3 n4 n5")

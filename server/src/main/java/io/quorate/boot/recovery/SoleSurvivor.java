@@ -138,6 +138,7 @@ public final class SoleSurvivor {
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
         List<String> damaged = new ArrayList<>();
+        boolean hasDamage = false;
         SortedSet<GroupId> lost = new TreeSet<>();
         SortedMap<GroupId, Long> lastEntries = new TreeMap<>();
         lastEntries.put(GroupId.FIRST, last(first.found).index());
@@ -149,6 +150,11 @@ public final class SoleSurvivor {
             KeyspaceLocation location = replica.location();
             if (!(location.route() instanceof Route.InGroup route)) continue;
             var opened = opener.group(replica, route, storage.roster().firstEpoch(route));
+            // Only placement refuses an intact node, and reading a whole store takes long.
+            hasDamage |=
+                    isPlaced(storage.roster().directory())
+                            && !opened.directories().wasUnopened()
+                            && opened.directories().whyCorrupt().isPresent();
             opened.directories().close();
             if (opened.directories().wasUnopened()) {
                 damaged.add(location.keyspace().name());
@@ -162,7 +168,7 @@ public final class SoleSurvivor {
                 notJoined.add(location.keyspace().name());
             logs.add(log);
         }
-        checkPlacement(storage, first, !damaged.isEmpty());
+        checkPlacement(storage, first, hasDamage || !damaged.isEmpty());
         Members before = members(first.found);
         long stateEpoch = storage.first().state().epoch();
         Members alone = soleMember(self, first, stateEpoch, storage.promotion());
@@ -475,8 +481,8 @@ public final class SoleSurvivor {
     }
 
     /** Throws if the node can take part in a recovery that also keeps other nodes' replicas. */
-    private static void checkPlacement(
-            NodeStorage storage, GroupLog first, boolean hasUnopenedStore) throws StartupException {
+    private static void checkPlacement(NodeStorage storage, GroupLog first, boolean hasDamagedStore)
+            throws StartupException {
         Directory directory = storage.roster().directory();
         if (!isPlaced(directory)) return;
         boolean hasHole = first.found.hole().isPresent();
@@ -487,7 +493,7 @@ public final class SoleSurvivor {
                     "this node is already the only member: start it as usual. If a placed"
                             + " group then has no leader, run 'kvctl placement recover'");
         }
-        if ((hasHole || hasUnopenedStore)
+        if ((hasHole || hasDamagedStore)
                 && version(storage, first) >= ClusterVersion.WITH_SAFE_RECOVERY) return;
         throw new StartupException(
                 "the cluster uses placement, and the replicas on other nodes would be lost: start"
