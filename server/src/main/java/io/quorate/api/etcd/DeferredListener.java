@@ -15,7 +15,10 @@ import java.util.function.Function;
 /** Stands in for the listener of a call whose handler starts later. Runs on the event loop. */
 final class DeferredListener<Q> extends ServerCall.Listener<Q> {
 
-    /** Events for the handler. They are few, because no request is read before it starts. */
+    /**
+     * Listener events queued until the handler starts. There are only a few, because no request is
+     * read before then.
+     */
     private final Queue<Consumer<ServerCall.Listener<Q>>> missed = new ArrayDeque<>();
 
     private Optional<ServerCall.Listener<Q>> handler = Optional.empty();
@@ -23,7 +26,10 @@ final class DeferredListener<Q> extends ServerCall.Listener<Q> {
 
     private DeferredListener() {}
 
-    /** Starts a call's handler with the result of a step, or fails the call as the step fails. */
+    /**
+     * Starts the call's handler once {@code step} completes, passing it the step's result. If the
+     * step fails, fails the call with the same error.
+     */
     static <Q, T> ServerCall.Listener<Q> after(
             CompletableFuture<T> step,
             ServerCall<Q, ?> call,

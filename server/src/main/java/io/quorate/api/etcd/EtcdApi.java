@@ -75,9 +75,10 @@ public final class EtcdApi {
                     "a restart with the older kvd");
 
     /**
-     * What etcd's API knows of this node's place in the cluster.
+     * The cluster membership, and this node's status in it, as the etcd API needs them.
      *
-     * @param members lists the members with their client addresses, or those of a keyspace's ports
+     * @param members lists the members with their client addresses. Given a keyspace name, it
+     *     returns the addresses of that keyspace's dedicated ports instead
      * @param isFenced whether the node's site has stopped serving, because another site was or may
      *     be promoted
      * @param isExcluded whether the node was removed from the cluster, or has lost its disk
@@ -103,8 +104,9 @@ public final class EtcdApi {
     private volatile Optional<EtcdKeyspaces> keyspaces = Optional.empty();
 
     /**
-     * @param version the version of etcd that members report
-     * @param diskBytes what this member reports as the quota of a keyspace without one
+     * @param version the etcd version that members report to clients
+     * @param diskBytes the size that this member reports as the database quota if the keyspace has
+     *     no quota of its own
      */
     public EtcdApi(
             EventLoop loop,
@@ -263,7 +265,7 @@ public final class EtcdApi {
         loop.execute(node.availability()::begin);
     }
 
-    /** Starts serving the keyspace of another group. */
+    /** Starts serving etcd calls for the keyspace of a group other than group 1. */
     public void serve(EtcdGroup.Replica replica) {
         var sync =
                 new RightsSync(loop, replica.mailbox()::post, System::nanoTime, Optional.empty());
@@ -276,15 +278,16 @@ public final class EtcdApi {
     }
 
     /**
-     * An interceptor for gRPC's health service, which answers a tenant's check for its own group.
+     * An interceptor for gRPC's health service. It answers a tenant's health check with the health
+     * of the group that stores the tenant's keyspace.
      */
     public ServerInterceptor healthOfTenants() {
         return new TenantHealth(() -> keyspaces, ports);
     }
 
     /**
-     * The services for one port. The interceptors in {@code before} see each call in the order of
-     * that list.
+     * Builds the etcd gRPC services for one port. The interceptors in {@code before} run ahead of
+     * each call's handler, in list order.
      */
     public List<ServerServiceDefinition> services(Port port, List<ServerInterceptor> before) {
         List<ServerServiceDefinition> services = new ArrayList<>();
@@ -370,7 +373,7 @@ public final class EtcdApi {
                                 .thenCompose(_ -> serve.apply(call, request)));
     }
 
-    /** {@code serve} may throw a gRPC error, which fails the call. */
+    /** Registers a unary method. {@code serve} may throw a gRPC error, which fails the call. */
     private <Q, A extends Message> void unary(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         addUnary(method, (unary, request) -> unary.respondWith(serve.apply(unary.call, request)));
@@ -423,7 +426,11 @@ public final class EtcdApi {
                 node, client, etcdNode -> start(etcdNode, caller, client, headers, handler));
     }
 
-    /** A client may sign in and find members without a keyspace, but not those of a deleted one. */
+    /**
+     * The fallback when the caller's keyspace cannot be resolved: sign-in, auth status and member
+     * listing then use the default keyspace. The exception is a member listing for a keyspace that
+     * does not exist, such as a deleted one, which fails.
+     */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
         if (EtcdMethods.inspectsMember(method)
@@ -464,14 +471,17 @@ public final class EtcdApi {
                 ? node.keyspace().isDefault() || !EtcdMethods.isForwarded(method)
                 : !node.keyspace().isDefault() && !EtcdMethods.isForTenants(method))
             return Optional.of(EtcdError.DENIED.exception());
-        // A call is forwarded only once.
+        // Without a local replica the call must be forwarded. Refuse it if it came from another
+        // member, so that no call is forwarded twice.
         if (!node.isLocal())
             return Optional.of(EtcdAvailability.turnedAway()).filter(_ -> isOfMember);
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // Go's client signs in before each new stream, and other members may not know a token that
-        // is made here. A user with a home may be served without a leader of group 1.
+        // Send a sign-in to another member if this one has lost its leader: etcd's Go client signs
+        // in before each new stream, and other members may not recognize a token issued here. Skip
+        // this if any user has a home keyspace, because such a user may be served while group 1 has
+        // no leader.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

@@ -44,8 +44,9 @@ final class EtcdAuth {
     private EtcdAuth() {}
 
     /**
-     * Adds a user. Quorate creates root when it turns users on. So if an etcd client adds root
-     * before it enables authentication, the call only sets root's password.
+     * Adds a user. Quorate itself creates the user root when it turns authentication on in open
+     * mode (see {@link AuthSwitch}). So if an etcd client adds root before it enables
+     * authentication, the call only sets root's password.
      */
     static CompletableFuture<Etcd.HeaderResponse> addUser(
             EtcdCall call, Etcd.UserPasswordRequest request) {
@@ -68,9 +69,10 @@ final class EtcdAuth {
     }
 
     /**
-     * Whether this is the user root that only Quorate has created, and authentication is not yet
-     * enabled. etcd's clients must not find that user, or their scripts would never add it. The
-     * addition gives root a hash, which without a password is {@link User#NO_PASSWORD}.
+     * Whether {@code name} is the user root that Quorate created automatically, and that no etcd
+     * client has added yet. Until authentication is enabled, that user is hidden from etcd clients,
+     * or their setup scripts would skip adding it. Adding root always stores a password hash
+     * ({@link User#NO_PASSWORD} if there is no password), so an empty hash means "not added".
      */
     private static boolean isUnaddedRoot(Accounts accounts, String name) {
         return name.equals(User.ROOT)
@@ -78,7 +80,10 @@ final class EtcdAuth {
                 && accounts.named(name).filter(root -> root.passwordHash().isEmpty()).isPresent();
     }
 
-    /** Whether a user exists for etcd's clients. */
+    /**
+     * Whether etcd clients can see this user. The automatically created root is hidden until a
+     * client adds it or enables authentication.
+     */
     static boolean hasUser(Accounts accounts, String name) {
         return accounts.named(name).isPresent() && !isUnaddedRoot(accounts, name);
     }
@@ -282,7 +287,7 @@ final class EtcdAuth {
                 .thenApply(RoleDescription::getGrantsList);
     }
 
-    /** A role's grants for exactly these keys. */
+    /** The role's grants whose key range is exactly the given one. */
     private static CompletableFuture<List<RoleGrant>> grants(
             EtcdCall call, String role, ByteString key, ByteString end) {
         return grants(call, role).thenApply(all -> Permissions.onKeys(all, key, end));

@@ -19,8 +19,8 @@ final class EtcdAvailability {
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The same for reads that need no leader. A leader that is there shows up in this time, and the
-     * member's first answer is then current.
+     * How long reads that need no leader still wait for a starting member to find one. If the group
+     * has a leader, the member finds it within this time, so its first response is up to date.
      */
     private static final long STARTING_LOCAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -39,7 +39,10 @@ final class EtcdAvailability {
     /** Completes when incoming calls should stop waiting for this member to catch up. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
-    /** The same for reads that need no leader. It completes no later. */
+    /**
+     * Completes when reads that need no leader should stop waiting for this member to catch up.
+     * That is never later than {@link #settled}.
+     */
     private final CompletableFuture<Void> settledLocally = new CompletableFuture<>();
 
     private long lastLeaderlessNanos = startNanos;
@@ -64,7 +67,8 @@ final class EtcdAvailability {
     }
 
     /**
-     * Begins to check the replica, if it has not. A group that no etcd client uses costs nothing.
+     * Starts polling whether the replica has caught up, unless polling has already started. It
+     * starts on demand, so a group that no etcd client uses costs nothing.
      */
     void begin() {
         if (isChecking) return;

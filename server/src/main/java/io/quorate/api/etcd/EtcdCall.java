@@ -97,7 +97,10 @@ final class EtcdCall {
         return client;
     }
 
-    /** The headers of an inner call, which carry the client's credential and its keyspace. */
+    /**
+     * The headers for an in-process call to Quorate's API. They carry the etcd client's credential
+     * and keyspace.
+     */
     Metadata innerHeaders(MethodDescriptor<?, ?> method) {
         Metadata headers = client.headers();
         SelectedKeyspace keyspace = node.keyspace();
@@ -124,7 +127,7 @@ final class EtcdCall {
         inner.end();
     }
 
-    /** Ends this call, and its stream with an error. */
+    /** Ends this call, and closes its response stream with the given error. */
     void fail(StreamObserver<?> responses, StatusRuntimeException why) {
         if (hasEnded) return;
         end();
@@ -151,7 +154,7 @@ final class EtcdCall {
         return response;
     }
 
-    /** Adds to what {@link #end} does first. */
+    /** Registers an action that {@link #end} runs before it cancels the inner calls. */
     void onEnd(Runnable action) {
         Runnable before = onEnd;
         onEnd =
@@ -179,7 +182,10 @@ final class EtcdCall {
         return new ReplicaWaits(this);
     }
 
-    /** Creates an inner call in this call's context, with the values that {@code more} adds. */
+    /**
+     * Creates an in-process call to Quorate's API. It runs in this call's gRPC context, plus any
+     * context values that {@code more} adds.
+     */
     <Q, A> InnerCall<Q, A> newInnerCall(
             MethodDescriptor<Q, A> method,
             UnaryOperator<Context> more,
@@ -187,7 +193,7 @@ final class EtcdCall {
         return inner.newCall(more.apply(context), method, caller);
     }
 
-    /** Starts an inner call at the dispatcher. It may end before this method returns. */
+    /** Passes an in-process call to the dispatcher. The call may end before this method returns. */
     <Q, A> void start(InnerCall<Q, A> call, MethodSpec<Q> spec, Q request) {
         call.start(
                 node.dispatcher().handler(client.port(), spec),
@@ -223,7 +229,10 @@ final class EtcdCall {
                 .thenAccept(_ -> {});
     }
 
-    /** Goes on like {@link #ask} after a first attempt, begun at {@code startNanos}, has failed. */
+    /**
+     * Retries a unary call as {@link #ask} would, after the caller's own first attempt, started at
+     * {@code startNanos}, has failed.
+     */
     <Q extends Message, A> CompletableFuture<A> retry(
             MethodDescriptor<Q, A> method,
             Q request,

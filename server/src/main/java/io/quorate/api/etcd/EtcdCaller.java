@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who has made a call of etcd's API, and at which port.
+ * The caller of an etcd API call, and the port at which the call arrived.
  *
  * @param connection the addresses and the certificate of the client, or of the forwarding member
- * @param forwardedBy the header in which a member names the client's user
- * @param portKeyspace the keyspace of the port at which the call has arrived, if that has one
- * @param named the keyspace that the call's header or else the port names
+ * @param forwardedBy for a forwarded call, the header in which the forwarding member names the
+ *     client's user
+ * @param portKeyspace the keyspace to which the receiving port is dedicated, if any
+ * @param named the keyspace named in the call's header, or else {@code portKeyspace}
  */
 record EtcdCaller(
         Port port,
@@ -47,7 +48,7 @@ record EtcdCaller(
                 EtcdCall.needsLeader(headers));
     }
 
-    /** New headers with the caller's credential, as Quorate's API takes it. */
+    /** Creates gRPC headers that carry the caller's credential, in the format of Quorate's API. */
     Metadata headers() {
         var headers = new Metadata();
         if (authorization.isPresent()) headers.put(AuthorizationHeader.KEY, authorization.get());
@@ -55,7 +56,9 @@ record EtcdCaller(
         return headers;
     }
 
-    /** Reads the caller's credential for a call to a group. */
+    /**
+     * Authenticates the caller, and completes with the authorizer for its call to {@code group}.
+     */
     CompletableFuture<CallAuthorizer> authenticate(AccessControl access, GroupId group) {
         Metadata headers = headers();
         CallAuthorizer authorizer =

@@ -38,8 +38,9 @@ final class EtcdCluster {
     }
 
     /**
-     * Lists the members, even for an unauthenticated caller, because Patroni asks before it signs
-     * in. Such a caller gets no peer addresses, nor does a tenant.
+     * Lists the members, even for an unauthenticated caller, because Patroni requests the list
+     * before it signs in. Peer addresses are omitted for unauthenticated callers and for tenants
+     * (callers of a non-default keyspace).
      */
     static CompletableFuture<Etcd.MembersResponse> members(EtcdCall call) {
         Optional<String> port = call.client().portKeyspace();
@@ -58,15 +59,15 @@ final class EtcdCluster {
         String scheme = call.isEncrypted() ? "https://" : "http://";
         var response = Etcd.MembersResponse.newBuilder().setHeader(call.header());
         for (Member member : members) {
-            var eachMember =
+            var etcdMember =
                     response.addMembersBuilder()
                             .setID(EtcdNode.memberId(member.getId()))
                             .setName(member.getId())
                             .setIsLearner(member.getLearner());
             if (!member.getPeerAddress().isEmpty())
-                eachMember.addPeerURLs(scheme + member.getPeerAddress());
+                etcdMember.addPeerURLs(scheme + member.getPeerAddress());
             if (!member.getClientAddress().isEmpty())
-                eachMember.addClientURLs(scheme + member.getClientAddress());
+                etcdMember.addClientURLs(scheme + member.getClientAddress());
         }
         return response.build();
     }
@@ -177,7 +178,7 @@ final class EtcdCluster {
                         });
     }
 
-    /** Whether a tenant is at its quota. */
+    /** Whether the call's keyspace has reached its quota. Always false for the default keyspace. */
     private static boolean isFull(EtcdCall call) {
         SelectedKeyspace keyspace = call.node().keyspace();
         return !keyspace.isDefault() && call.node().group().state.keyspaces().isFull(keyspace.id());

@@ -83,8 +83,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
-        // After a "no leader" error, etcd's clients never reopen a stream. So send that error only
-        // to a client that set the require-leader header, and not if this member is only leaving.
+        // After a "no leader" error, etcd's clients never reopen a stream. So report a timeout
+        // instead, unless the client set the require-leader header. Also report a timeout if this
+        // member is shutting down, was removed or has lost its disk.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;
@@ -96,8 +97,8 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
     }
 
     /**
-     * An error's reason for etcd's clients. A revision of a deleted keyspace of the same name
-     * counts as compacted, so that they read their keys again.
+     * The error reason to report to etcd clients. If the requested revision belongs to a deleted
+     * keyspace that had the same name, reports COMPACTED, so that the client reads its keys again.
      */
     static ErrorReason reasonOf(ErrorDetail detail) {
         boolean isOfDeleted =

@@ -7,7 +7,8 @@ import io.grpc.ServerCall;
 import io.quorate.etcd.Etcd;
 
 /**
- * Passes a call to a replica of its keyspace, which serves it as a whole. Runs on the event loop.
+ * Forwards an etcd call, untranslated, to a member that has a replica of the call's keyspace. Runs
+ * on the event loop.
  */
 final class EtcdForwarder {
 
@@ -22,7 +23,10 @@ final class EtcdForwarder {
                         .thenApply(response -> withMemberId(response, memberId)));
     }
 
-    /** Clients take the id in a header for that of the member which they have called. */
+    /**
+     * Replaces the member id in a forwarded response's header, because clients expect the id of the
+     * member that they called.
+     */
     @SuppressWarnings("unchecked") // A message's builder builds the same type.
     private static <A extends Message> A withMemberId(A response, long memberId) {
         var field = response.getDescriptorForType().findFieldByName("header");

@@ -20,7 +20,8 @@ import java.util.function.LongSupplier;
 public final class EtcdGroup {
 
     /**
-     * @param serves whether the replica takes calls. One that is being moved may not
+     * @param serves whether the replica accepts calls, which it may not while it is being moved to
+     *     another member
      * @param leaderlessNanos for how long the replica has had no leader; 0 if it has one
      */
     public record Replica(
@@ -33,7 +34,10 @@ public final class EtcdGroup {
             Duration electionTimeout,
             LongSupplier leaderlessNanos) {}
 
-    /** With short timeouts, the disks and not the timers decide how long an election takes. */
+    /**
+     * The lower bound on the assumed duration of an election. With a short election timeout, disk
+     * latency rather than the timeout decides how long an election takes.
+     */
     private static final long ELECTION_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     final GroupId id;
@@ -42,7 +46,10 @@ public final class EtcdGroup {
     final ReplicaMailbox mailbox;
     final ViewReads reads;
 
-    /** Catches up with this group's leader, by reads that all waiting calls share. */
+    /**
+     * Lets calls wait until this replica has caught up with the group's leader. Concurrent waiters
+     * share one read.
+     */
     final RightsSync sync;
 
     private final EtcdApi.Membership membership;
@@ -113,16 +120,19 @@ public final class EtcdGroup {
     }
 
     /**
-     * Whether all other members are silent. No election causes that, and a busy machine does not
-     * delay it. The time is a little longer than that between their pings.
+     * Whether this node seems partitioned: it is not the leader, and has heard from no other member
+     * for a little longer than their ping interval. Unlike the loss of a leader, this signal is not
+     * triggered by an election, and not delayed by a busy machine.
      */
     boolean isCutOff() {
         return membership.silenceNanos().getAsLong() >= electionNanos * 5 / 4 && !engine.leads();
     }
 
     /**
-     * Sends a client to another member. Go's client gives up the leases of a caller who requires a
-     * leader when it gets "no leader", so that comes only when watches get it too.
+     * The error for a call while this replica has no leader. At first it is a retryable error that
+     * sends the client to another member. It becomes "no leader" only after the delay at which
+     * watches fail too, because on that error etcd's Go client stops renewing the leases of a
+     * caller that requires a leader.
      */
     StatusRuntimeException leaderlessError() {
         return leaderlessNanos() < WatchLimits.defaults().leaderlessNanos()

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the keyspace that a call of etcd's API means, and waits until the {@link Router} has a
- * place for the call. To etcd's clients, a keyspace with a group of its own is a whole etcd
- * cluster. Runs on the event loop.
+ * Resolves the keyspace of an etcd call, and waits until the {@link Router} can route the call to a
+ * local or remote replica. To etcd clients, a keyspace with its own group looks like a separate
+ * etcd cluster. Runs on the event loop.
  */
 final class EtcdKeyspaces {
 
@@ -48,15 +48,18 @@ final class EtcdKeyspaces {
         Optional.ofNullable(groups.remove(group)).ifPresent(EtcdGroup::drop);
     }
 
-    /** Whether a call means the default keyspace for every user. */
+    /**
+     * Whether the call uses the default keyspace whoever its user is: the call names no keyspace,
+     * and no user has a home keyspace.
+     */
     boolean isOfDefault(EtcdCaller caller) {
         return caller.named().isEmpty() && !access.hasHomes();
     }
 
     /**
-     * This node as a caller's keyspace sees it. For a stream that requires a leader, this also
-     * waits for an election. Only that wait ends a forwarded stream with "no leader": see {@link
-     * ResumableStream}.
+     * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for it. For a stream
+     * with the require-leader header, also waits for a leader to be elected. A forwarded stream
+     * fails with "no leader" only if this wait times out: see {@link ResumableStream}.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -75,7 +78,10 @@ final class EtcdKeyspaces {
                                         .start());
     }
 
-    /** An election in group 1, which confirms the caller's rights, must not end a stream. */
+    /**
+     * Selects the caller's keyspace, and retries while group 1 has no leader to confirm the
+     * caller's permissions. An election in group 1 must not end a stream.
+     */
     private CompletableFuture<SelectedKeyspace> selectDespiteElection(
             EtcdCaller caller, long startNanos) {
         var selected =
@@ -106,15 +112,19 @@ final class EtcdKeyspaces {
         };
     }
 
-    /** Whether a failure of {@link #locate} ends with an election, or when the group is open. */
+    /**
+     * Whether a failure of {@link #locate} is temporary: it clears once a leader is elected, or
+     * once this node has opened the keyspace's group.
+     */
     private static boolean isWorthWaiting(StatusRuntimeException why) {
         return EtcdAvailability.isTurnedAway(why.getStatus())
                 || EtcdError.NO_LEADER.is(why.getStatus());
     }
 
     /**
-     * Compares a header with the port's keyspace only for a caller who may see that keyspace.
-     * Others could otherwise try out its name.
+     * Authenticates the caller and selects its keyspace. On a port dedicated to one keyspace, a
+     * header that names another keyspace is refused. That check comes after authorization, so that
+     * unauthorized callers cannot use it to guess the name of the port's keyspace.
      */
     private CompletableFuture<SelectedKeyspace> select(EtcdCaller caller) {
         Optional<String> wanted = caller.portKeyspace().or(caller::named);
@@ -142,7 +152,10 @@ final class EtcdKeyspaces {
         return Optional.ofNullable(groups.get(group)).filter(EtcdGroup::serves);
     }
 
-    /** The keyspace of a health check. A port's needs no credential, so its name stays hidden. */
+    /**
+     * The keyspace that a health check asks about. On a port dedicated to one keyspace the check
+     * needs no credential, so the error does not reveal the keyspace's name.
+     */
     CompletableFuture<SelectedKeyspace> ofHealthCheck(EtcdCaller caller) {
         if (caller.portKeyspace().isEmpty()) return select(caller);
         String name = caller.portKeyspace().get();
@@ -156,7 +169,10 @@ final class EtcdKeyspaces {
                                                 "the keyspace of this port does not exist")));
     }
 
-    /** Whether a keyspace's group has a leader that this node can work with. */
+    /**
+     * Whether this node can serve the keyspace: its group has a leader, this node is neither fenced
+     * nor excluded, and the local replica, if there is one, is not far behind.
+     */
     boolean isHealthy(SelectedKeyspace keyspace) {
         EtcdGroup first = ofDefault.first();
         if (first.isFenced() || first.isExcluded()) return false;

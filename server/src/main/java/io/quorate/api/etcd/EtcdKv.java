@@ -29,7 +29,10 @@ final class EtcdKv {
 
     private static final long REMOVAL_POLL_MILLIS = 100;
 
-    /** All tenants share it, because it bounds the memory of their large lists together. */
+    /**
+     * One instance serves all keyspaces, so that it bounds the total memory of their large range
+     * reads.
+     */
     private final EtcdRanges ranges = new EtcdRanges();
 
     private final Map<Port, ServerCallHandler<GetRequest, GetResponse>> gets =
@@ -121,7 +124,8 @@ final class EtcdKv {
 
     CompletableFuture<Etcd.CompactionResponse> compact(
             EtcdCall call, Etcd.CompactionRequest request) {
-        // Group 1's history is that of other keyspaces too.
+        // A tenant stored in group 1 may not compact: it shares that group's MVCC history with
+        // other keyspaces.
         if (!call.node().keyspace().isDefault() && call.node().group().id.isFirst())
             throw EtcdError.DENIED.exception();
         if (request.getRevision() < 1) throw EtcdError.COMPACTED.exception();

@@ -137,7 +137,7 @@ final class EtcdLeases {
         return call.waits().caughtUp().thenApply(_ -> response.setHeader(call.header()));
     }
 
-    /** Lists a lease's keys. The user needs the right to read each. */
+    /** Lists the keys attached to a lease. The caller needs read permission for every key. */
     private static CompletableFuture<List<ByteString>> keys(EtcdCall call, long lease) {
         var found = new CompletableFuture<Optional<List<Bytes>>>();
         EventLoop loop = call.node().loop();
@@ -163,8 +163,9 @@ final class EtcdLeases {
     }
 
     /**
-     * Reads each key for which the caller seems to lack the right. That read catches up on the
-     * rights before it fails, and puts the refusal into the audit log.
+     * Fails unless the caller may read all these keys. If this node's copy of the permissions
+     * denies a key, issues a real get for that key. The get refreshes the permissions before it
+     * fails, and records the denial in the audit log.
      */
     private static CompletableFuture<Void> requireReadable(
             EtcdCall call, CallAuthorizer caller, List<Bytes> keys) {

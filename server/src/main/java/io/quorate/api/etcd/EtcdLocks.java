@@ -43,7 +43,10 @@ import java.util.function.UnaryOperator;
  */
 final class EtcdLocks {
 
-    /** The TTL of the lease that is granted to a caller without one, as in etcd. */
+    /**
+     * The TTL of the lease that is created for a lock or campaign request that names no lease. It
+     * is the same as in etcd.
+     */
     private static final long OWN_LEASE_MILLIS = 60_000;
 
     /** How long one attempt waits for the lock. Short, so a waiter soon notices a frozen leader. */

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What the classes that serve etcd's API know about its methods. */
+/**
+ * Classifies the methods of etcd's API: which are read-only, which are forwarded, which are open to
+ * tenants, and so on.
+ */
 public final class EtcdMethods {
 
     static final List<ServiceDescriptor> SERVICES =
@@ -77,26 +80,38 @@ public final class EtcdMethods {
         return READ_ONLY.contains(method.getBareMethodName());
     }
 
-    /** Whether this is a method of etcd that a node without the keyspace's group forwards. */
+    /**
+     * Whether this etcd method needs a replica of the keyspace, so that a node without one forwards
+     * the call.
+     */
     static boolean isForwarded(MethodDescriptor<?, ?> method) {
         return OF_REPLICA.contains(method.getServiceName())
                 || (MaintenanceGrpc.SERVICE_NAME.equals(method.getServiceName())
                         && MAINTAIN_REPLICA.contains(method.getBareMethodName()));
     }
 
-    /** Whether a client may call a method before it has signed in, and so has no home yet. */
+    /**
+     * Whether a client may call this method before it signs in, when its home keyspace is not yet
+     * known.
+     */
     static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
         return BEFORE_SIGN_IN.contains(method.getBareMethodName());
     }
 
-    /** Whether a tenant may call a method. The others change what all tenants share. */
+    /**
+     * Whether a tenant (a caller of a non-default keyspace) may call this method. The other methods
+     * manage what all tenants share, such as members and users.
+     */
     static boolean isForTenants(MethodDescriptor<?, ?> method) {
         return isForwarded(method)
                 || needsNoKeyspace(method)
                 || "Snapshot".equals(method.getBareMethodName());
     }
 
-    /** Whether a method inspects a member, which serves it even while it refuses all others. */
+    /**
+     * Whether this method reports a member's state. A member serves these methods even while it
+     * refuses all other etcd calls.
+     */
     static boolean inspectsMember(MethodDescriptor<?, ?> method) {
         return OF_OPERATORS.contains(method.getBareMethodName());
     }
@@ -118,7 +133,10 @@ public final class EtcdMethods {
         return "LeaseKeepAlive".equals(method.getBareMethodName());
     }
 
-    /** The dispatcher's spec for a method of Quorate's API, or for a forwarded one of etcd's. */
+    /**
+     * The {@link MethodSpec} that the dispatcher needs to run a method: either a method of
+     * Quorate's API, or an etcd method that is forwarded.
+     */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method) {
         MethodSpec<?> forwarded = FORWARDED.get(method.getFullMethodName());
@@ -126,7 +144,8 @@ public final class EtcdMethods {
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
-        // Clients resume a broken stream of watches or renewals, so it counts as a read.
+        // A streaming method (watches, lease renewals) counts as read-only, because clients resume
+        // a broken stream by themselves.
         boolean isRead = isReadOnly(method) || !method.getType().serverSendsOneMessage();
         return isRead
                 ? MethodSpec.ofEtcd(method).with(MethodSpec.Trait.READ_ONLY)

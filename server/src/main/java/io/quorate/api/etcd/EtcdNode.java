@@ -12,10 +12,11 @@ import io.quorate.etcd.Etcd;
 import java.util.UUID;
 
 /**
- * This node as the etcd calls of one keyspace see it.
+ * The per-keyspace context for etcd calls on this node.
  *
- * @param first group 1, which has the users
- * @param group the keyspace's group; group 1 if this node does not serve that
+ * @param first the local replica of group 1, which stores the users
+ * @param group the local replica of the keyspace's group, or that of group 1 if this node does not
+ *     serve the keyspace's group
  */
 record EtcdNode(
         EventLoop loop,
@@ -29,7 +30,10 @@ record EtcdNode(
         long memberId,
         String version) {
 
-    /** This node for another keyspace. Each is a cluster of its own, with its own id. */
+    /**
+     * A copy of this context for another keyspace. Each keyspace appears as a separate etcd
+     * cluster, with its own cluster id.
+     */
     EtcdNode in(SelectedKeyspace other, EtcdGroup group) {
         long id = other.isDefault() ? clusterId : SplitMix64.mix(clusterId + other.id());
         return new EtcdNode(

@@ -32,7 +32,10 @@ final class EtcdRanges {
     /** The heap overhead of one encoded key, in addition to its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 40;
 
-    /** From this size with its value, a key takes hardly more heap as objects than serialized. */
+    /**
+     * Key-value pairs below this size are kept serialized in a large range response. Larger pairs
+     * take hardly more heap as objects than serialized.
+     */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 
     private final ListTurns turns = new ListTurns();
@@ -84,7 +87,11 @@ final class EtcdRanges {
                 .whenComplete((_, _) -> pages.endTurn());
     }
 
-    /** Static, so that the budget's queue does not keep the pages of a call that has ended. */
+    /**
+     * Completes {@code room} once the node's response budget, or the keyspace's share of it, has
+     * room for the response. Static, so that the queued callback does not keep the pages of an
+     * ended call in memory.
+     */
     private static void completeWithRoom(
             ResponseBudget node, ResponseBudget share, long bytes, CompletableFuture<Void> room) {
         if (room.isDone() || node.hasCapacity() || share.hasCapacityFor(bytes)) room.complete(null);
@@ -120,16 +127,25 @@ final class EtcdRanges {
         private final RangeQuery query;
         private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
 
-        /** Small keys of a large range, serialized. Objects would take 4x the heap. */
+        /**
+         * The small key-value pairs of a large range, kept serialized. As objects they would take
+         * four times the heap.
+         */
         private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
 
-        /** Empty unless the range has several pages. */
+        /** This read's entry in the queue of multi-page reads; empty for a single page. */
         private Optional<ListTurns.Turn> turn = Optional.empty();
 
-        /** What this read has waited for last. It fails if the call ends. */
+        /**
+         * This read's latest wait, for its turn or for response memory. The future fails if the
+         * call ends.
+         */
         private CompletableFuture<Void> awaited = completedFuture(null);
 
-        /** Whether the first page was dropped, to wait for the turn. */
+        /**
+         * Whether this read had to queue behind another multi-page read. It then discards its first
+         * page, and starts over when its turn comes.
+         */
         private boolean isQueued;
 
         private long keys;
@@ -145,17 +161,23 @@ final class EtcdRanges {
             return turn.isPresent();
         }
 
-        /** Queues this read behind the other large ones. Returns whether it may go on at once. */
+        /**
+         * Queues this read behind other multi-page reads. Returns whether it may continue at once.
+         */
         private boolean takeTurn() {
             turn = Optional.of(turns.add(call.node().keyspace().id(), call.meter().responses()));
             call.onEnd(() -> awaited.completeExceptionally(Status.CANCELLED.asRuntimeException()));
-            // From now on, a wait for the keyspace's share would hold up all other keyspaces.
+            // Once its turn begins, exempt this read from its keyspace's response budget. Waiting
+            // for that budget during the turn would block the large reads of all other keyspaces.
             awaited = turn.get().begun.thenRun(() -> call.meter().setAdmitted(true));
             isQueued = !awaited.isDone();
             return !isQueued;
         }
 
-        /** Completes when the node has room for the response, or guarantees it to the keyspace. */
+        /**
+         * Completes when the response fits into the node's response budget, or into the part of
+         * that budget which is guaranteed to the keyspace.
+         */
         CompletableFuture<Void> awaitRoom() {
             awaited = new CompletableFuture<>();
             if (call.hasEnded()) awaited.complete(null);
@@ -163,7 +185,10 @@ final class EtcdRanges {
             return awaited;
         }
 
-        /** Ends the turn in a later task, once the response counts against the memory limit. */
+        /**
+         * Lets the next multi-page read start. Does so in a later event loop task, by which time
+         * this response counts against the memory limit.
+         */
         void endTurn() {
             if (turn.isEmpty()) return;
             call.node()
@@ -202,7 +227,10 @@ final class EtcdRanges {
             }
         }
 
-        /** Reads all pages. Begins again in its turn if another large read is under way. */
+        /**
+         * Reads all pages. If another multi-page read is running, waits for this read's turn and
+         * then starts over from the first page.
+         */
         CompletableFuture<Void> gather() {
             return readPages()
                     .thenCompose(

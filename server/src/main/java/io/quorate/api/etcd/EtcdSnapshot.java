@@ -22,12 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Serves etcd's Snapshot call for a tenant. It sends the file of {@code kvctl keyspace save}, page
- * by page, as fast as the client reads. Runs on the event loop.
+ * Serves etcd's Snapshot call for a non-default keyspace. It streams the same file that {@code
+ * kvctl keyspace save} writes, page by page, as fast as the client reads. Runs on the event loop.
  */
 final class EtcdSnapshot {
 
-    /** How often the hold on the history is renewed while the client reads. */
+    /**
+     * How often to renew the hold that keeps the snapshot's revision readable despite compaction.
+     */
     private static final long RENEWAL_NANOS = HistoryHoldTable.IDLE_NANOS_MAX / 10;
 
     private interface Step {
@@ -92,7 +94,11 @@ final class EtcdSnapshot {
                         });
     }
 
-    /** Without a hold, as on a full disk, the save goes on and fails only at a compaction. */
+    /**
+     * Takes or renews the hold that keeps the snapshot's revision readable despite compaction. A
+     * failure, as on a full disk, is ignored: the snapshot then fails only if its revision gets
+     * compacted.
+     */
     private CompletableFuture<?> hold() {
         heldNanos = System.nanoTime();
         return call.ask(LoadingGrpc.getHoldHistoryMethod(), holdRequest().build())
@@ -109,7 +115,10 @@ final class EtcdSnapshot {
         return HoldHistoryRequest.newBuilder().setId(holdId);
     }
 
-    /** The leases are read early, because they may end while a slow client reads the keys. */
+    /**
+     * Sends the leases. They go before the keys, because a lease may expire while a slow client is
+     * still reading keys.
+     */
     private CompletableFuture<Void> sendLeases() {
         return call.ask(LoadingGrpc.getDumpLeasesMethod(), DumpLeasesRequest.getDefaultInstance())
                 .thenAccept(dumped -> send(() -> file.leases(dumped.getLeasesList())));
@@ -122,7 +131,8 @@ final class EtcdSnapshot {
     }
 
     /**
-     * Sends a page, and goes on with the next. No future of an earlier page keeps its keys alive.
+     * Sends a page, then fetches and sends the next. Completes {@code all} after the last page
+     * instead of returning a chain of futures, which would keep earlier pages in memory.
      */
     private void sendKeys(DumpKeysResponse page, CompletableFuture<Void> all) {
         send(() -> file.keys(page.getKvsList()));

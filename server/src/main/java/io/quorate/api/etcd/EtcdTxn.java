@@ -48,15 +48,19 @@ final class EtcdTxn {
                 _ -> new EtcdTxn(call, ranges, request).attempt(System.nanoTime()));
     }
 
-    /** Whether all operations are serializable ranges. etcd then reads the member's own state. */
+    /**
+     * Whether every operation is a serializable range read. etcd serves such a transaction from the
+     * member's local state, without a leader.
+     */
     private static boolean needsNoLeader(Etcd.TxnRequest txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                 .allMatch(operation -> operation.getRequestRange().getSerializable());
     }
 
     /**
-     * Whether to read this member's own state. A transaction of compares alone has not asked for
-     * that, so it gets the leader's answer as long as there is one.
+     * Whether to run the transaction on this member's local state, without the leader. A
+     * transaction with only compares has not asked for a serializable read, so it runs locally only
+     * if the group has lost its leader.
      */
     private boolean isLocal() {
         Etcd.TxnRequest txn = request.getRequestTxn();

@@ -22,7 +22,7 @@ final class EtcdUnaryCall<Q, A extends Message> extends ServerCall.Listener<Q> {
     private final BiConsumer<EtcdUnaryCall<Q, A>, Q> serve;
     private Optional<Q> request = Optional.empty();
 
-    /** {@code serve} gets the request. If it throws a gRPC error, the call fails. */
+    /** {@code serve} is called with the request. If it throws a gRPC error, the call fails. */
     EtcdUnaryCall(
             EtcdCall call, ServerCall<Q, A> client, BiConsumer<EtcdUnaryCall<Q, A>, Q> serve) {
         this.call = call;

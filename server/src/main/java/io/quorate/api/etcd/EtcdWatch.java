@@ -111,9 +111,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Whether a refused watch should wait for an election and open again. A member needs a leader
-     * to confirm the caller's rights. etcd's Go client never reopens a watch after "no leader", so
-     * a short election must not cause that error. The client resumes after other errors.
+     * Whether a watch that failed to open should be retried after an election. Opening needs a
+     * leader to confirm the caller's permissions. etcd's Go client reopens a watch after other
+     * errors, but never after "no leader", so a short election must not cause that error.
      */
     private boolean waitsForElection(ErrorDetail refusal) {
         return !isCreated
@@ -180,7 +180,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return stream.mayRead(this);
     }
 
-    /** Which watch sends next: any that is midway through a fragmented response, else this one. */
+    /**
+     * The watch that sends next on this stream: the one that is midway through a fragmented
+     * response, if there is one, and otherwise this watch.
+     */
     EtcdWatch nextToSend() {
         return stream.nextToSend(this);
     }
@@ -196,10 +199,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
             if (event.getKv().getModRevision() < request.getStartRevision()
                     || (isDelete && leavesOutDeletes())) continue;
             var type = isDelete ? Mvcc.Event.EventType.DELETE : Mvcc.Event.EventType.PUT;
-            var eachEvent =
+            var etcdEvent =
                     Mvcc.Event.newBuilder().setType(type).setKv(EtcdKeys.toEtcd(event.getKv()));
-            if (event.hasPrevious()) eachEvent.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
-            held.add(eachEvent.build());
+            if (event.hasPrevious()) etcdEvent.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
+            held.add(etcdEvent.build());
             bytes += size(held.getLast());
         }
         heldBytes += bytes;

@@ -249,7 +249,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         created(response(NO_WATCH, node.revision()).setCanceled(true).setCancelReason(reason));
     }
 
-    /** Whether watches stay open without a leader: as in etcd, unless the client requires one. */
+    /**
+     * Whether this stream's watches stay open while there is no leader. As in etcd, they do unless
+     * the client set the require-leader header.
+     */
     boolean waitsForLeader() {
         return !needsLeader && node.group().mayGetLeader();
     }

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The client ports that serve one keyspace each. As an interceptor, it refuses all calls at them.
+ * Maps each dedicated etcd port to the one keyspace that it serves. Also an interceptor for
+ * Quorate's own API, whose calls it refuses on those ports.
  */
 public final class KeyspacePorts implements ServerInterceptor {
 

@@ -10,16 +10,16 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets one list of several pages run at a time. Keyspaces take turns, and the lists of one keyspace
- * run in the order in which they came. A keyspace is skipped while its share of the response budget
- * has no room, as when its clients do not read. Runs on the event loop.
+ * Runs multi-page range reads ("lists") one at a time: round-robin across keyspaces, and in arrival
+ * order within a keyspace. A keyspace is skipped while its share of the response budget is full, as
+ * when its clients do not read their responses. Runs on the event loop.
  */
 final class ListTurns {
 
-    /** One list's place, from its arrival to its {@link #end}. */
+    /** One range read's entry in the queue, from its arrival until {@link #end}. */
     final class Turn {
 
-        /** Completes when the list may run. */
+        /** Completes when the range read may run. */
         final CompletableFuture<Void> begun = new CompletableFuture<>();
 
         private final Keyspace keyspace;
@@ -44,7 +44,9 @@ final class ListTurns {
         final int id;
         final ResponseBudget share;
 
-        /** Bounded by the limit on open calls. */
+        /**
+         * This keyspace's running and queued reads. The limit on open calls bounds their number.
+         */
         final SequencedSet<Turn> turns = new LinkedHashSet<>();
 
         private boolean awaitsRoom;
@@ -65,12 +67,12 @@ final class ListTurns {
         }
     }
 
-    /** The keyspaces that have lists, the next one first. */
+    /** The keyspaces with running or queued reads, in round-robin order. */
     private final SequencedMap<Integer, Keyspace> keyspaces = new LinkedHashMap<>();
 
     private Optional<Turn> running = Optional.empty();
 
-    /** Queues a list. Its turn may have begun when this returns. */
+    /** Queues a range read. Its turn may already have begun when this method returns. */
     Turn add(int keyspace, ResponseBudget share) {
         var turn = new Turn(keyspaces.computeIfAbsent(keyspace, id -> new Keyspace(id, share)));
         turn.keyspace.turns.add(turn);

@@ -16,12 +16,15 @@ import java.util.function.BooleanSupplier;
  * events until all of them have arrived. Over the limit, all watches pause except the one that has
  * been buffering longest, so that it can finish its revision and free its buffer. That watch
  * continues even if its client reads nothing; its unread responses then count against the memory
- * budget for responses. A group that buffers little goes on too, up to twice the limit. Used on the
- * event loop.
+ * budget for responses. The watches of a group that has buffered little also continue, until the
+ * node's total reaches twice the limit. Used on the event loop.
  */
 final class PartialRevisions {
 
-    /** A group may buffer the limit divided by this, even if others have reached the limit. */
+    /**
+     * Each group's watches may buffer {@code bytesMax} divided by this number, even if other groups
+     * have used up the limit.
+     */
     private static final int GUARANTEED_DIVISOR = 16;
 
     private final Executor loop;

@@ -15,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Maps etcd's permissions to grants in the default keyspace. Write includes locks and leases. */
+/**
+ * Maps etcd's permissions to Quorate grants in the default keyspace. etcd's write permission also
+ * grants the rights to use locks and leases.
+ */
 final class Permissions {
 
     private Permissions() {}
@@ -49,7 +52,7 @@ final class Permissions {
         return isFromFirst ? keys.range().toBuilder().clearStart().build() : keys.range();
     }
 
-    /** The grants for exactly these keys. */
+    /** The grants in the default keyspace whose key range is exactly the given one. */
     static List<RoleGrant> onKeys(List<RoleGrant> grants, ByteString key, ByteString end) {
         KeyRange keys = range(key, end);
         return grants.stream()

@@ -22,18 +22,21 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Ends the streams of lease renewals that this member cannot serve, while their leases still have
- * time. etcd's clients move to another member only when their stream ends, and a member that is cut
- * off from the others still answers their pings. Runs on the event loop.
+ * Closes lease keep-alive streams that this member cannot serve, early enough for clients to renew
+ * their leases elsewhere. etcd clients switch members only when their stream ends, and would not
+ * notice a partitioned member, because it still answers their pings. Runs on the event loop.
  */
 final class RenewalStreams {
 
-    /** A new stream also lasts until the next check, which paces clients that retry at once. */
+    /**
+     * How often open streams are checked. Even a new stream is closed only at the next check, which
+     * rate-limits clients that reconnect immediately.
+     */
     static final long CHECK_MILLIS = 50;
 
     /**
-     * For how much of its time to live a renewal may go unanswered. Clients renew after a third,
-     * and need up to a second for their timers and a new stream.
+     * The fraction of a lease's TTL for which a renewal may go unanswered. Clients renew after a
+     * third of the TTL, and need up to a second more for their timers and a new stream.
      */
     private static final double UNANSWERED_SHARE_MAX = 0.4;
 
@@ -47,7 +50,7 @@ final class RenewalStreams {
         this.clock = clock;
     }
 
-    /** {@code first} is group 1. */
+    /** Starts monitoring a keep-alive stream. {@code first} is the local replica of group 1. */
     <Q, A> RenewalCall<Q, A> open(ServerCall<Q, A> client, EtcdGroup first) {
         var stream = new RenewalCall<>(client, first);
         open.add(stream);
@@ -68,7 +71,10 @@ final class RenewalStreams {
         checkLater();
     }
 
-    /** One stream, as the handler that serves or forwards it sees it. */
+    /**
+     * Wraps one keep-alive stream to track its unanswered renewals. The handler that serves or
+     * forwards the stream uses this wrapper in place of the client's call.
+     */
     final class RenewalCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private final EtcdGroup first;
@@ -81,7 +87,7 @@ final class RenewalStreams {
         private long unanswered;
         private long progressNanos = clock.getAsLong();
 
-        /** The shortest time to live that was renewed. */
+        /** The shortest TTL among the leases renewed on this stream; empty until one is renewed. */
         private Optional<Long> ttlNanos = Optional.empty();
 
         private boolean isSentAway;
@@ -107,10 +113,11 @@ final class RenewalStreams {
         }
 
         /**
-         * How long a renewal may wait. Group 1 has the shortest timeouts, so it is the first to
-         * show a partition, but another group may still work. Without any such sign the wait
-         * outlasts an election. It has a limit then too, because the member to which this one
-         * forwards may hang.
+         * How long a renewal may go unanswered before the stream is closed. The limit is short if
+         * group 1 suggests a network partition: group 1 has the shortest timeouts, so it notices
+         * first. It is not zero, because the lease's own group may still work. Without a sign of a
+         * partition, the limit is longer than an election. A forwarded stream always has a limit,
+         * because the member to which this node forwards may hang.
          */
         private long unansweredNanosMax() {
             if (first.isCutOff()) return first.electionNanos() / 10;

@@ -18,9 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Waits, for one call of etcd's API, until this member's replica may serve it: until the replica
- * has caught up with its leader, has applied a write, or has a first revision. Runs on the event
- * loop.
+ * The waits that an etcd call may need on the local replica: until it has caught up with its
+ * leader, has applied a given write, or has reached revision 1. Runs on the event loop.
  */
 record ReplicaWaits(EtcdCall call) {
 
@@ -51,7 +50,8 @@ record ReplicaWaits(EtcdCall call) {
      * wait fails, as during an election or when this node lags. The write stays committed.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // Once the replica has moved away, the next calls go to the leader, which has the write.
+        // If the replica has moved to another member, do not wait: the client's next calls are
+        // forwarded to the leader, which has the write.
         if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
@@ -81,8 +81,9 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
-     * "no revision". An empty group 1 gets revision 1 by setting a limit of the default keyspace to
-     * the value that it already has. Another group skips to it, unless the caller may only read.
+     * "no revision". If group 1 is empty, a no-op change to the default keyspace's limits creates
+     * revision 1. Any other empty group is told to skip to revision 1; it stays at 0 if the caller
+     * has read permission only.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);

@@ -12,9 +12,9 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.v1.ErrorReason;
 
 /**
- * Chooses the error with which a stream ends, because that decides whether etcd's clients resume
- * it. They should if its replica has moved or died, and must not if the user's home has changed.
- * Runs on the event loop.
+ * Chooses the error with which a stream ends, because the error decides whether etcd clients resume
+ * the stream. They should resume if the serving replica has moved or died. They must not if the
+ * user's home keyspace has changed. Runs on the event loop.
  */
 final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -47,7 +47,8 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
             super.close(resumable, details);
             return;
         }
-        // The keyspace's group may have learned of a new home before this node's group 1.
+        // Catch up with group 1 before checking the user's home keyspace: the keyspace's group may
+        // have learned of a change before this node's replica of group 1 did.
         access.sync()
                 .catchUp(
                         _ -> {
@@ -59,8 +60,10 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * A forwarded stream never passes "no leader" on, because one replica may just have died or be
-     * starting. Its client opens it again, and {@link EtcdKeyspaces} then waits for a leader.
+     * Whether the stream failed because its replica moved or died, so that the client should resume
+     * it. On a forwarded stream, "no leader" always counts as such a failure, because the remote
+     * replica may just have died or be starting. The client then reopens the stream, and {@link
+     * EtcdKeyspaces} waits for a leader.
      */
     private boolean isBrokenByReplica(Status status, Metadata trailers) {
         if (status.isOk()) return false;

@@ -48,7 +48,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
      */
     private static final long ATTEMPT_MILLIS = 2_000;
 
-    /** How often a renewal that is under way checks whether its leader was replaced. */
+    /** How often an in-flight lease renewal checks whether the group's leader has changed. */
     private static final long LEADER_CHECK_MILLIS = 100;
 
     /** The timeout for one page of a keyspace's dump. */
@@ -72,7 +72,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private Optional<Future<?>> timer = Optional.empty();
     private boolean isLocal;
 
-    /** Whether the last failure may pass by itself, and the request is safe to send again. */
+    /** Whether the last failure is transient, and the request is safe to send again. */
     private boolean mayRepeat;
 
     RetriedRequest(
@@ -92,7 +92,10 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         return retryLoop().start();
     }
 
-    /** Goes on after a first attempt, begun at {@code firstNanos}, has failed. */
+    /**
+     * Starts retrying after the caller's own first attempt, started at {@code firstNanos}, has
+     * failed.
+     */
     CompletableFuture<A> sendAgain(long firstNanos, StatusRuntimeException failure) {
         startNanos = firstNanos;
         return retryLoop().startAfter(classify(failure));
@@ -144,14 +147,18 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         else result.completeExceptionally(classify(failure.get()));
     }
 
-    /** Decides whether an attempt may be repeated, and returns the error for the client if not. */
+    /**
+     * Records in {@link #mayRepeat} whether the failed attempt may be retried. Returns the error
+     * that the client gets if there is no retry.
+     */
     private StatusRuntimeException classify(StatusRuntimeException failure) {
         mayRepeat =
                 last.isEmpty()
                         && (isTransient(GrpcErrors.detailOf(failure))
                                 || EtcdAvailability.isTurnedAway(failure.getStatus()));
         if (!mayRepeat || !call.node().group().isExcluded()) return failure;
-        // A member that was removed, or has lost its disk, sends its client to another.
+        // This member was removed, or has lost its disk. Instead of retrying, return the error that
+        // makes the client try another member.
         mayRepeat = false;
         return EtcdAvailability.turnedAway();
     }
@@ -161,7 +168,10 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         ended(Optional.of(ApiError.OUTCOME_UNKNOWN.exception("no answer in time")));
     }
 
-    /** A renewal has no time to wait out a leader that hangs, once that has been replaced. */
+    /**
+     * Starts an attempt's timeout. A lease renewal also times out as soon as the leader changes,
+     * because the lease could expire while the renewal waits for a hung former leader.
+     */
     private Future<?> startTimer(long millis) {
         EventLoop loop = call.node().loop();
         if (!(request instanceof KeepLeaseRequest))
@@ -177,9 +187,13 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
                 check, LEADER_CHECK_MILLIS, LEADER_CHECK_MILLIS, MILLISECONDS);
     }
 
-    /** One attempt's timeout. Empty for reads, which are local and have their own timeout. */
+    /**
+     * One attempt's timeout. Empty for forwarded calls, and for reads, which are local and have
+     * their own timeout.
+     */
     private Optional<Long> timeoutMillis() {
-        // The replica limits a forwarded call itself, and pings notice if it has died.
+        // A forwarded call needs no timeout here: the remote replica enforces its own, and pings
+        // detect if that replica has died.
         if (EtcdMethods.isForwarded(method) || isLocal) return Optional.empty();
         return switch (request) {
             case GetRequest _, RangeRequest _ -> Optional.empty();

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Repeats an attempt until it succeeds, or fails for good. etcd's clients do not retry writes, so a
- * member waits out an election for them. Runs on the event loop.
+ * Retries an operation until it succeeds or fails permanently. etcd clients do not retry writes, so
+ * the member retries on their behalf during an election. Runs on the event loop.
  */
 final class RetryLoop<T> {
 
@@ -50,7 +50,7 @@ final class RetryLoop<T> {
         return result;
     }
 
-    /** Goes on after a first attempt that was made elsewhere. */
+    /** Starts retrying after the caller has made the first attempt itself, and it failed. */
     CompletableFuture<T> startAfter(StatusRuntimeException failure) {
         failed(failure);
         return result;

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers a tenant's health check, and so etcd's {@code /health}, for its own group alone. Runs on
- * the event loop.
+ * Answers a tenant's gRPC health check, and so also etcd's {@code /health}, with the health of only
+ * the group that stores the tenant's keyspace. Runs on the event loop.
  */
 record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts ports)
         implements ServerInterceptor {
@@ -27,7 +27,8 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // A probe with a node's certificate has no home, and must not wait for group 1.
+        // Skip the keyspace lookup for a probe that presents a node's certificate: a node has no
+        // home keyspace, and the probe must not wait for group 1.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);

@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 /**
  * Delays a tenant's large calls while they slow down other tenants. Runs on the event loop.
  *
- * <p>Each tenant may move large messages at the same rate. The rate has no limit until a call of a
- * tenant without large messages takes much longer than usual. Each such call cuts the rate to a
- * part of what is being moved, and it then grows again. So a node that has room for all throttles
- * nobody.
+ * <p>The same rate limit, in bytes of large messages per second, applies to each tenant. There is
+ * no limit until a tenant without large messages of its own sees a call take much longer than
+ * usual. Each such slow call cuts the limit to a fraction of the current throughput, and the limit
+ * then grows back. So a node with enough capacity for all tenants throttles none.
  */
 final class TenantThrottle {
 
@@ -24,16 +24,19 @@ final class TenantThrottle {
 
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
 
-    /** A cut begins at no less, so one slow call beside a small burst does little harm. */
+    /**
+     * A rate cut assumes at least this throughput, so that one slow call during a small burst does
+     * not throttle tenants hard.
+     */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
-    /** A higher rate means no limit. */
+    /** Once the rate limit has grown beyond this value, throttling is off. */
     private static final double BYTES_PER_SECOND_MAX = 1 << 30;
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long DOUBLING_NANOS = 10 * SECOND;
 
-    /** How long one large message may delay the next. */
+    /** The longest that a tenant's earlier large messages may delay its next large call. */
     private static final long DEBT_NANOS_MAX = 10 * SECOND;
 
     /** A call is slow if it takes this long, and {@link #SLOW_FACTOR} times as long as usual. */
@@ -51,10 +54,13 @@ final class TenantThrottle {
     private double rateAtCut = Double.POSITIVE_INFINITY;
     private long cutAt;
 
-    /** The time until which some tenant's large messages may be the cause of a slow call. */
+    /** A slow call that started before this time may be blamed on some tenant's large messages. */
     private long largeUntil;
 
-    /** The bytes of large messages that can wait, decayed so that they cover about a second. */
+    /**
+     * The recent bytes of large messages in throttleable calls. The sum decays exponentially with a
+     * time constant of one second, so it approximates bytes per second.
+     */
     private double recentBytes;
 
     private long recentAt;
@@ -91,7 +97,10 @@ final class TenantThrottle {
 
         private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
 
-        /** The call that has left the queue last, until it ends. Its size is not known before. */
+        /**
+         * The dequeued call that is still running. The next call waits for it to end, because only
+         * then is its size known.
+         */
         private Optional<Runnable> running = Optional.empty();
 
         private boolean isScheduled;
@@ -99,7 +108,7 @@ final class TenantThrottle {
         private long ownLargeUntil;
         private double usualNanos;
 
-        /** Runs a call that may be large, now or later. Returns whether it has to wait. */
+        /** Runs a potentially large call now, or queues it. Returns true if it was queued. */
         boolean admit(Runnable call) {
             if (waiting.isEmpty() && running.isEmpty() && now() >= paidUntil) {
                 call.run();
@@ -134,7 +143,10 @@ final class TenantThrottle {
             }
         }
 
-        /** Counts a message of a call that can wait. A large one delays the next such call. */
+        /**
+         * Charges a message of a throttleable call to the tenant's rate limit. A large message
+         * delays the tenant's next throttleable call.
+         */
         void charge(int bytes) {
             if (bytes < LARGE_BYTES) return;
             long now = now();
@@ -147,7 +159,11 @@ final class TenantThrottle {
             moved(bytes);
         }
 
-        /** Notes a message that cannot wait. If it were charged, it could starve the lists. */
+        /**
+         * Records that the tenant transferred a message, without charging it to the rate limit.
+         * Charging messages that are never delayed, such as watch events, could starve the tenant's
+         * range reads.
+         */
         void moved(int bytes) {
             if (bytes < LARGE_BYTES) return;
             largeUntil = now() + SECOND;
@@ -155,14 +171,17 @@ final class TenantThrottle {
         }
 
         /**
-         * Counts how long a read or write took. A tenant that is slow by its own load is ignored.
+         * Records the latency of a read or write, and cuts the rate limit if the call was slow
+         * while other tenants transferred large messages. Ignores the call if this tenant recently
+         * had large messages of its own.
          */
         void answered(long startedAt) {
             if (startedAt < ownLargeUntil) return;
             long nanos = now() - startedAt;
             boolean isBesideLarge = startedAt < largeUntil;
             double excess = nanos / Math.max((double) SLOW_NANOS_MIN, SLOW_FACTOR * usualNanos);
-            // Near the lowest rate, the other tenants are not the cause, so the time is usual.
+            // Update the baseline latency when other tenants cannot be the cause of a delay: they
+            // had no large messages, or are already throttled to near the minimum rate.
             if (!isBesideLarge || rate() < 2 * BYTES_PER_SECOND_MIN)
                 usualNanos += (nanos - usualNanos) / 32;
             // Calls that began before the last cut say nothing about the new rate.

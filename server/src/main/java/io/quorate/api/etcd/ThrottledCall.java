@@ -21,7 +21,10 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final LongSupplier now;
     private final Runnable onDelay;
 
-    /** Whether this is a call of the KV service. Others are never delayed, or wait by design. */
+    /**
+     * Whether this call belongs to etcd's KV service. Only those calls are delayed and timed;
+     * others, such as locks and watches, may be slow by design.
+     */
     private final boolean isOfKeys;
 
     private long startedAt;
@@ -67,7 +70,10 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
                                         || (op.hasRequestTxn() && hasList(op.getRequestTxn())));
     }
 
-    /** Wraps the call's listener. A unary call is served at its half-close, so that is delayed. */
+    /**
+     * Wraps the call's listener so that the throttle can delay the call. A unary call starts
+     * running at {@code onHalfClose}, so the wrapper defers that event.
+     */
     ServerCall.Listener<Q> listener(ServerCall.Listener<Q> next) {
         return isOfKeys ? new Delay(next) : next;
     }

@@ -86,7 +86,7 @@ final class TxnPlan {
                         .toList();
         Stream<EtcdKeys> compared =
                 branch.branches()
-                        .flatMap(eachBranch -> eachBranch.compares().stream())
+                        .flatMap(nested -> nested.compares().stream())
                         .map(TxnParser::keys);
         return branch.all().anyMatch(TxnStep.Failing.class::isInstance)
                 || compared.anyMatch(keys -> written.stream().anyMatch(keys::overlaps));

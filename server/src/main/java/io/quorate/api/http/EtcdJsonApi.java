@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** etcd's API as JSON, as its gRPC gateway serves it. */
+/** Serves etcd's v3 API as JSON over HTTP, in the format of etcd's gRPC gateway. */
 record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements HttpApi {
 
     /** The size limit of an HTTP body: enough for the largest gRPC request in base64. */

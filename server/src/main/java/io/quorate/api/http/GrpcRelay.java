@@ -113,7 +113,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
                         });
     }
 
-    /** The server has closed the connection. */
+    /** Resets the client's stream, because the tunnel to the gRPC server has closed or failed. */
     void abort() {
         reset(Http2Error.CANCEL.code());
     }

@@ -40,7 +40,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         server = context;
     }
 
-    /** Sets what runs when the server takes no new calls on this connection. */
+    /** Sets the action to run when the gRPC server sends GOAWAY, and so accepts no new calls. */
     void onGoAway(Runnable action) {
         onGoAway = action;
     }

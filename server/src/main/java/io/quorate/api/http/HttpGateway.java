@@ -37,15 +37,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Serves the HTTP routes at the client port, and leaves the connections of gRPC to the gRPC server.
- * Runs on the event loop.
+ * Serves the HTTP APIs on the client port, and hands gRPC connections to the gRPC server. Runs on
+ * the event loop.
  */
 public final class HttpGateway {
 
     /** The longest request line. A key of 8 KiB fits, even if each byte is escaped. */
     private static final int REQUEST_LINE_BYTES_MAX = 32 << 10;
 
-    /** The limit on headers: the longest token, and as much again for the others. */
+    /**
+     * The size limit of a request's headers: room for the longest authentication token, plus the
+     * same amount for all other headers.
+     */
     private static final int HEADER_BYTES_MAX = 2 * AuthorizationHeader.TOKEN_BYTES_MAX;
 
     private static final int KEEP_ALIVE_PROBES = 4;

@@ -193,13 +193,18 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
         }
 
         /**
-         * The group in which a range or a watch goes on. A new keyspace of its name has another.
+         * The group to send a range or watch to. A client that resumes one passes the group from
+         * its last response. A keyspace that was deleted and recreated has a different group, so
+         * the request then fails instead of reading the new keyspace.
          */
         private String group() {
             return query.number("group").map(String::valueOf).orElse(GroupHeader.AUTO);
         }
 
-        /** The id of an event is a revision or, across partitions, a token. */
+        /**
+         * Resumes a watch after the event named by the Last-Event-ID header. The id is a revision
+         * or, for a partitioned keyspace, a token that holds the partitions' revisions.
+         */
         private static void resume(WatchRequest.Builder watch, String id) {
             ByteString token = ByteString.copyFromUtf8(id);
             if (TokenText.isText(token)) watch.getContextBuilder().setRevisions(token);

@@ -13,9 +13,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * Writes the response of etcd's Range call as JSON. A large response is written in parts. Its last
- * keys may still be serialized, as unknown protobuf fields. Only one thread at a time may use an
- * instance.
+ * Writes the response of etcd's Range call as JSON, in parts if it is large. To save memory, a
+ * large response may hold its trailing key-value pairs in serialized form, as unknown protobuf
+ * fields; this class decodes them. Only one thread at a time may use an instance.
  */
 final class RangeWriter {
 

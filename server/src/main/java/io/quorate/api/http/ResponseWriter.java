@@ -70,11 +70,11 @@ final class ResponseWriter {
                 .set("x-content-type-options", "nosniff")
                 .set("content-security-policy", "default-src 'none'; sandbox")
                 .set("cross-origin-resource-policy", "same-origin")
-                .set("x-accel-buffering", "no") // Or nginx holds the events of a watch back.
+                .set("x-accel-buffering", "no") // Stops nginx from buffering watch events.
                 .set("cache-control", "no-store");
     }
 
-    /** From now on, what is written is sent without waiting for the end. */
+    /** Switches to streaming: output is sent as it is written, before the response is complete. */
     void stream() {
         state = State.STREAMING;
     }

@@ -1,6 +1,6 @@
 /**
- * The HTTP routes at the client port: etcd's JSON API, and Quorate's HTTP API. Each request becomes
- * a call of the dispatcher, so it meets the same rights, limits and metrics as a gRPC call.
+ * The HTTP routes on the client port: etcd's JSON API, and Quorate's HTTP API. Each request becomes
+ * a call to the dispatcher, so it gets the same authorization, limits and metrics as a gRPC call.
  *
  * <p>Start reading at {@link io.quorate.api.http.KeyApi}, then {@code Exchange}.
  */

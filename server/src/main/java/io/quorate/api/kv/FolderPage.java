@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads one page of a range with a delimiter. It opens a new cursor after each folder. */
+/**
+ * Reads one page of a range with a delimiter, where keys that share a prefix up to the delimiter
+ * collapse into one "folder" entry, as in an S3 listing. Skips the keys inside a folder by opening
+ * a new cursor after it.
+ */
 final class FolderPage {
 
     /** The most keys and folders on a page. Each folder costs a seek. */
@@ -32,7 +36,10 @@ final class FolderPage {
         this.bytesMax = bytesMax;
     }
 
-    /** The keys and folders from {@code start} on. {@code open} makes a cursor at a key. */
+    /**
+     * Reads the page's keys and folders, starting at {@code start}. {@code open} opens a cursor at
+     * a given key.
+     */
     List<KeyValue> read(Bytes start, Function<Bytes, RangeCursor> open) {
         for (var from = walk.resumeAt(start); from.isPresent(); ) {
             try (RangeCursor cursor = open.apply(from.get())) {
@@ -47,7 +54,10 @@ final class FolderPage {
         return hasMore;
     }
 
-    /** Adds keys up to the next folder, and that. Returns where the page goes on, if it does. */
+    /**
+     * Adds entries to the page, up to and including the next folder. Returns the key at which to
+     * continue, or empty if the page is full or the range has ended.
+     */
     private Optional<Bytes> readThroughFolder(RangeCursor cursor) {
         while (true) {
             List<KeyVersion> next = cursor.next(1, bytesMax).versions();

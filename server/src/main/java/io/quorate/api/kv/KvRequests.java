@@ -45,8 +45,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Translates the requests of single calls and of pipelines to commands and reads. Each method
- * throws a gRPC error for an invalid request.
+ * Translates KV requests, whether sent as single calls or in pipelines, into state machine commands
+ * and reads. Each method throws a gRPC error for an invalid request.
  */
 final class KvRequests {
 

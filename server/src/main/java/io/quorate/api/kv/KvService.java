@@ -97,8 +97,7 @@ public final class KvService implements KvGrpc.AsyncService {
                                 .onPool(
                                         view,
                                         caller,
-                                        valueView ->
-                                                ReadOnlyTxn.run(txn.apply(keyspace), valueView),
+                                        snapshot -> ReadOnlyTxn.run(txn.apply(keyspace), snapshot),
                                         outcome -> respond(request, header, outcome, responses));
         group.reads()
                 .begin(

@@ -32,19 +32,22 @@ import java.util.function.Function;
 
 /**
  * The parts of one multi-keyspace transaction, one part per keyspace. To build the command, this
- * splits a part by its partitions, and merges what belongs to the same group. It later splits the
- * outcome back into one result per part.
+ * class splits each part by partition, and merges the pieces that belong to the same group. It
+ * later splits the outcome back into one result per part.
  */
 final class MultiTxnParts {
 
     /**
-     * Where a part's keyspace lives.
+     * The group, id and partitioning of a keyspace that the transaction uses.
      *
-     * @param group for a partitioned keyspace, that of partition 0
+     * @param group the keyspace's group; for a partitioned keyspace, the group of partition 0
      */
     record Place(GroupId group, int keyspace, Optional<Partitioner> partitioner) {
 
-        /** The group of a compare or an operation. Throws a gRPC error if it has several. */
+        /**
+         * The group that stores the keys of a compare or an operation. Throws a gRPC error if the
+         * keys span several partitions.
+         */
         GroupId groupOf(Object step) {
             if (partitioner.isEmpty()) return group;
             BitSet partitions = partitioner.get().ofRequest(step);
@@ -57,11 +60,12 @@ final class MultiTxnParts {
     }
 
     /**
-     * What one part does in one group. That is all of it, unless its keyspace is partitioned.
+     * The compares and operations of one transaction part that run in one group. That is the whole
+     * part, unless its keyspace is partitioned.
      *
      * @param position the part's index in the request
-     * @param compares the index in the part of each compare of {@code txn}
-     * @param operations the same for its operations
+     * @param compares for each compare of {@code txn}, its index in the original part
+     * @param operations for each success operation of {@code txn}, its index in the original part
      */
     private record Piece(
             int position,
@@ -76,7 +80,7 @@ final class MultiTxnParts {
     /** The pieces, sorted by group, and within a group in request order. */
     private final List<Piece> pieces = new ArrayList<>();
 
-    /** {@code places} has one for each part, in request order. */
+    /** {@code places} has one entry for each part of the request, in request order. */
     MultiTxnParts(MultiTxnRequest request, List<Place> places) {
         this.request = request;
         for (int i = 0; i < places.size(); i++) split(i, places.get(i));
@@ -117,7 +121,10 @@ final class MultiTxnParts {
         return pieces.getFirst().group();
     }
 
-    /** The name of the first part's keyspace, whose group coordinates the transaction. */
+    /**
+     * The name of the transaction's first keyspace in the coordinating group, which is the
+     * lowest-numbered group involved.
+     */
     String firstKeyspace() {
         return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));
     }
@@ -146,7 +153,10 @@ final class MultiTxnParts {
         return new TxnPart(group, all);
     }
 
-    /** Whether an outcome fits this request in its kind, its number of groups and its results. */
+    /**
+     * Whether an outcome can belong to this request: its type, its number of groups and its results
+     * must all match.
+     */
     boolean matches(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unmet unmet -> failed(unmet).isPresent();

@@ -30,7 +30,7 @@ public final class PipelineResponder {
         this.send = send;
     }
 
-    /** Counts the next operation for the metrics. */
+    /** Counts one operation of this batch for the metrics. */
     public void count(Kind kind, long arrivedNanos) {
         if (kind == Kind.READ && reads++ == 0) firstReadNanos = arrivedNanos;
         if (kind == Kind.WRITE && writes++ == 0) firstWriteNanos = arrivedNanos;

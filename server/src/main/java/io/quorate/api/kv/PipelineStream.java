@@ -27,10 +27,10 @@ import java.util.Optional;
  */
 final class PipelineStream implements StreamObserver<PipelineRequest> {
 
-    /** The stream is not read while this many operations are pending. */
+    /** The server stops reading the stream while this many operations are pending. */
     static final int PENDING_OPERATIONS_MAX = 4_096;
 
-    /** The stream is not read while this many bytes of requests are pending. */
+    /** The server stops reading the stream while this many bytes of requests are pending. */
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
@@ -308,7 +308,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         flushLater();
     }
 
-    /** Begins no more operations, and ends the stream once those begun are answered. */
+    /**
+     * Starts no more operations, and ends the stream with this error once all started operations
+     * are answered.
+     */
     void endWith(StatusRuntimeException why) {
         if (end.isPresent()) return;
         end = Optional.of(why);

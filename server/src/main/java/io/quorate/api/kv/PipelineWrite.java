@@ -59,7 +59,8 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     @Override
     void begin() {
         if (hasExpired()) {
-            // The caller may still wait, and then retries. No later write may overtake that.
+            // The client may still be waiting, and will then retry this write. End the stream, so
+            // that no later write overtakes the retry.
             StatusRuntimeException why = WriteTimeouts.expired();
             stream.endAfter(this, why);
             refused(why);

@@ -62,7 +62,10 @@ final class RangePager {
     private final FolderWalk folders;
     private final Bytes end;
 
-    /** The size of the only page, if a merge of partitions asks for just one; else 0. */
+    /**
+     * The page size if this read asks one partition for a single page, to be merged with the pages
+     * of other partitions. Otherwise 0.
+     */
     private final int bytesMax;
 
     private final CallMeter meter = CallMeter.ofCall();
@@ -122,7 +125,10 @@ final class RangePager {
         reads.begin(level, name, guard, pager.caller, pager::use);
     }
 
-    /** Also refuses a revision at which the keyspace's name may have belonged to a deleted one. */
+    /**
+     * Checks permissions, and also refuses a read at a past revision that may belong to a deleted
+     * keyspace of the same name.
+     */
     private record SameKeyspaceGuard(
             ReadGuard rights, KeyspaceResolver names, String name, long revision)
             implements ReadGuard {
@@ -313,7 +319,10 @@ final class RangePager {
         finish(from);
     }
 
-    /** Only the first key of a page can exceed its size. */
+    /**
+     * Drops a value that is larger than the requested page size, and flags the omission. Such a
+     * value can only be the first and only entry of its page.
+     */
     private void omitLargeValue(RangeResponse.Builder page) {
         if (page.getKvsCount() == 1 && page.getKvs(0).getValue().size() > bytesMax)
             page.setValueOmitted(true).getKvsBuilder(0).clearValue();
@@ -358,7 +367,11 @@ final class RangePager {
         void reopen() {
             if (isReopening) return;
             isReopening = true;
-            reads.reopen(keyspace, header.getRevision(), caller, now -> use(header, now, keyspace));
+            reads.reopen(
+                    keyspace,
+                    header.getRevision(),
+                    caller,
+                    reopened -> use(header, reopened, keyspace));
         }
     }
 }

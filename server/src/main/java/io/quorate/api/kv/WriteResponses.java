@@ -98,24 +98,27 @@ record WriteResponses(ResponseHeaders headers) {
         var result = TxnResult.newBuilder().setSucceeded(succeeded);
         for (int i = 0; i < operations.size(); i++) {
             var operation = operations.get(i);
-            var each = TxnOperationResult.newBuilder();
+            var operationResult = TxnOperationResult.newBuilder();
             switch (done.results().get(i)) {
                 case Outcome.Put put -> {
                     var wire = TxnPutResult.newBuilder();
                     ByteString key = operation.getPut().getKey();
                     put.previous().ifPresent(old -> wire.setPrevious(WireKeys.keyValue(key, old)));
-                    each.setPut(wire);
+                    operationResult.setPut(wire);
                 }
                 case Outcome.Deleted deleted ->
-                        each.getDeleteBuilder()
+                        operationResult
+                                .getDeleteBuilder()
                                 .setDeleted(deleted.count())
                                 .addAllPrevious(keyValues(deleted.previous()));
                 case Outcome.Read read ->
-                        each.getReadBuilder()
+                        operationResult
+                                .getReadBuilder()
                                 .addAllKvs(keyValues(read.found()))
                                 .setCount(read.count())
                                 .setMore(read.more());
-                case Outcome.Txn nested -> each.setTxn(result(operation.getTxn(), nested));
+                case Outcome.Txn nested ->
+                        operationResult.setTxn(result(operation.getTxn(), nested));
                 case Outcome.Registered _,
                         Outcome.Leased _,
                         Outcome.Loaded _,
@@ -128,14 +131,14 @@ record WriteResponses(ResponseHeaders headers) {
                         Outcome.Nothing _ ->
                         throw unexpected("transaction's operation", done.results().get(i));
             }
-            result.addResults(each);
+            result.addResults(operationResult);
         }
         return result.build();
     }
 
     private static List<KeyValue> keyValues(List<KeyVersion> found) {
         return found.stream()
-                .map(one -> WireKeys.keyValue(Payloads.toWire(one.key()), one.version()))
+                .map(entry -> WireKeys.keyValue(Payloads.toWire(entry.key()), entry.version()))
                 .toList();
     }
 
