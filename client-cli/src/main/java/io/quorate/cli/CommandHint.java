@@ -42,7 +42,10 @@ final class CommandHint {
                     entry("revoke-permission", "revoke"),
                     entry("save", "snapshot save"));
 
-    /** Maps guesses at the commands for backups, with their parent command, to the real ones. */
+    /**
+     * Maps backup commands that users may guess, but that do not exist, to the real commands. Each
+     * key is a full command line, such as "kvctl snapshot restore".
+     */
     private static final Map<String, String> OF_BACKUPS =
             Map.ofEntries(
                     entry("kvctl restore", "backup restore"),
@@ -63,7 +66,10 @@ final class CommandHint {
                     entry("kvctl backup status", "backup verify"),
                     entry("kvctl verify backup", "backup verify"));
 
-    /** Commands that remove or move something are never suggested for a similar spelling alone. */
+    /**
+     * Commands that remove or move something. They are risky, so kvctl never suggests one of them
+     * as the correction of a typo.
+     */
     private static final Set<String> NEVER_GUESSED =
             Set.of(
                     "delete",
@@ -80,7 +86,7 @@ final class CommandHint {
 
     private CommandHint() {}
 
-    /** Suggests a whole command for a guess such as {@code kvctl snapshot restore}. */
+    /** Suggests the real command for a nonexistent one such as {@code kvctl snapshot restore}. */
     static Optional<String> ofGuess(String guess) {
         return Optional.ofNullable(OF_BACKUPS.get(guess)).map(command -> "kvctl " + command);
     }
@@ -98,23 +104,23 @@ final class CommandHint {
 
     /** The edit distance: how many letters to insert, drop, replace or swap with the next one. */
     private static int distance(String a, String b) {
-        int[][] of = new int[a.length() + 1][b.length() + 1];
+        int[][] edits = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {
                 if (i == 0 || j == 0) {
-                    of[i][j] = i + j;
+                    edits[i][j] = i + j;
                     continue;
                 }
-                int replaced = of[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                of[i][j] = Math.min(replaced, 1 + Math.min(of[i - 1][j], of[i][j - 1]));
+                int replaced = edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                edits[i][j] = Math.min(replaced, 1 + Math.min(edits[i - 1][j], edits[i][j - 1]));
                 boolean isSwap =
                         i > 1
                                 && j > 1
                                 && a.charAt(i - 1) == b.charAt(j - 2)
                                 && a.charAt(i - 2) == b.charAt(j - 1);
-                if (isSwap) of[i][j] = Math.min(of[i][j], of[i - 2][j - 2] + 1);
+                if (isSwap) edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
             }
         }
-        return of[a.length()][b.length()];
+        return edits[a.length()][b.length()];
     }
 }

@@ -15,7 +15,7 @@ final class CommandList {
         this.help = help;
     }
 
-    /** Renders the list of commands for the help. Skips those not registered with picocli. */
+    /** Renders the list of commands for the help. Skips commands not registered with picocli. */
     static String render(Help help) {
         var list = new CommandList(help);
         list.add("Keys", "put", "get", "delete", "range", "ls", "watch", "txn", "session");

@@ -194,7 +194,10 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
     }
 
-    /** All subcommands by name. Each also needs a heading in {@link CommandList}. */
+    /**
+     * All subcommands by name. To appear in the help, a subcommand must also be listed under a
+     * heading in {@link CommandList}.
+     */
     private static Map<String, Supplier<Callable<Integer>>> subcommands() {
         var all = new LinkedHashMap<String, Supplier<Callable<Integer>>>();
         all.put("put", PutCommand::new);
@@ -254,8 +257,8 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
     }
 
     /**
-     * Builds the picocli model with only the subcommands that the arguments name, or with all if
-     * they name none. Each subcommand in the model makes the start slower.
+     * Builds the picocli model with only the subcommands that the arguments name, or with all
+     * subcommands if the arguments name none. Each subcommand in the model slows kvctl's startup.
      */
     private static CommandLine model(Kvctl kvctl, List<String> args) {
         var line = new CommandLine(kvctl);

@@ -11,8 +11,8 @@ public final class ByteOrderMark {
     private ByteOrderMark() {}
 
     /**
-     * Drops the byte order mark that Windows' Notepad writes before UTF-8. The argument must hold
-     * at least the text's first line. Throws if the text is UTF-16.
+     * Drops the byte order mark that Windows' Notepad writes at the start of UTF-8 text. The
+     * argument must hold at least the text's first line. Throws if the text is UTF-16.
      */
     public static byte[] strip(byte[] text) throws IOException {
         return strip("standard input", text);

@@ -15,12 +15,18 @@ import java.nio.file.Path;
 /** Reads a file to which the output of {@code kvd --inspect} was saved. */
 public final class DirectoryReportFile {
 
-    /** Far more than a report on the most groups, each with the most members. */
+    /**
+     * The size limit of a report file. It is far above the largest real report: one with the
+     * maximum number of groups, each with the maximum number of members.
+     */
     static final int BYTES_MAX = 16 << 20;
 
     private DirectoryReportFile() {}
 
-    /** Throws an exception that names the file, unless the file has exactly one whole report. */
+    /**
+     * Reads and parses a saved report. Throws an exception that names the file, unless the file
+     * contains exactly one complete report.
+     */
     public static DirectoryReport read(Path file) throws IOException {
         FileErrors.checkIsNoDirectory(file);
         byte[] bytes;
@@ -39,7 +45,10 @@ public final class DirectoryReportFile {
         }
     }
 
-    /** PowerShell saves a command's output as UTF-16, with a byte order mark. */
+    /**
+     * Decodes the file as UTF-8, or as UTF-16 if it begins with a UTF-16 byte order mark.
+     * PowerShell saves a command's output in that form.
+     */
     private static String decode(Path file, byte[] bytes) throws IOException {
         boolean isUtf16 = bytes.length >= 2 && (bytes[0] & 0xFF) + (bytes[1] & 0xFF) == 0xFF + 0xFE;
         return isUtf16

@@ -10,7 +10,9 @@ public final class DistributionPrograms {
 
     private DistributionPrograms() {}
 
-    /** Where a program is, if the distribution has it. */
+    /**
+     * The path of a program in the distribution's {@code bin} directory. The file may not exist.
+     */
     public static Path path(String name) {
         return Path.of(System.getProperty(HOME_PROPERTY, "."), "bin", name);
     }

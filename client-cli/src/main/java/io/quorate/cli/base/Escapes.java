@@ -3,7 +3,10 @@ package io.quorate.cli.base;
 import java.util.HexFormat;
 import java.util.function.Function;
 
-/** Decodes backslash escapes in quoted text: of a quote, a backslash, n, r, t and xNN. */
+/**
+ * Decodes backslash escapes in quoted text. The backslash may be followed by a quote, another
+ * backslash, {@code n}, {@code r}, {@code t}, or {@code x} and two hexadecimal digits.
+ */
 public final class Escapes {
 
     /** What an escape stands for, and the index of the first character after the escape. */

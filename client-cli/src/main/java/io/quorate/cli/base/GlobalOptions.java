@@ -293,7 +293,7 @@ public final class GlobalOptions {
         return level.orElse(Level.linearizable);
     }
 
-    /** The endpoints, without the spaces that may follow their commas. */
+    /** The endpoints, each trimmed, since the user may put spaces after the separating commas. */
     public List<String> endpoints() {
         return endpoints.stream().map(String::strip).toList();
     }
@@ -305,8 +305,8 @@ public final class GlobalOptions {
     /**
      * The timeout, keyspace and consistency level of a command's requests.
      *
-     * @param used the options that the command uses. Other consistency options are ignored, because
-     *     the environment may have set them
+     * @param used the options that the command uses. A consistency option that is not among them is
+     *     ignored, because it may come from an environment variable meant for other commands
      * @throws IllegalArgumentException if the options are invalid
      */
     RequestOptions requestOptions(Set<SharedOption> used) {

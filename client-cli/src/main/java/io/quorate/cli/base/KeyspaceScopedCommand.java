@@ -14,7 +14,10 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
         return SharedOption.ofRequests(SharedOption.KEYSPACE);
     }
 
-    /** Whether {@code --keyspace} was typed, and not taken from the environment or a context. */
+    /**
+     * Whether {@code --keyspace} is on the command line. False if the keyspace comes only from an
+     * environment variable or from kvctl's contexts file.
+     */
     public final boolean namesKeyspace() {
         return isGiven("--keyspace");
     }

@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * The values of {@code --user}, {@code --password-file} and {@code --key-file} from one source: the
- * command line, the environment or a context. It holds no secret.
+ * command line, the environment or kvctl's contexts file. A login holds only the user name and file
+ * paths, never the password or key itself.
  */
 public record Login(Optional<String> user, Optional<Path> passwordFile, Optional<Path> keyFile) {
 
@@ -51,7 +52,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
         return user.isPresent() ? over(variables) : this;
     }
 
-    /** Fills in missing values from a lower-priority source, but never another user's secret. */
+    /**
+     * Fills in this login's missing values from a lower-priority login. Never takes a password file
+     * or key file that belongs to a different user.
+     */
     Login over(Login weaker) {
         if (keyFile.isPresent()) return this;
         if (user.isEmpty()) {
@@ -63,8 +67,9 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Reads the secret, or asks for it. Empty if the options name none. Throws {@code
-     * IllegalArgumentException} if the options or the file are wrong.
+     * Builds the credentials from the key file or password file, or prompts for the password. Empty
+     * if neither a user nor a key file is given. Throws {@code IllegalArgumentException} if the
+     * options or the file are invalid.
      */
     Optional<Credentials> credentials(Streams streams) {
         if (keyFile.isPresent()) {

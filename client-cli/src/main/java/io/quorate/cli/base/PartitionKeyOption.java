@@ -6,7 +6,10 @@ import picocli.CommandLine.Option;
 
 import java.util.Optional;
 
-/** The option of commands that act on one group, which chooses among a keyspace's partitions. */
+/**
+ * The {@code --partition-key} option, for commands that act on a single consensus group. In a
+ * partitioned keyspace, it selects the partition that holds the given key.
+ */
 public final class PartitionKeyOption {
 
     @Option(

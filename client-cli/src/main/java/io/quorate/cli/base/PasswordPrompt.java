@@ -18,7 +18,7 @@ public final class PasswordPrompt {
     private PasswordPrompt() {}
 
     /**
-     * Asks for a password, and returns it. It is never empty.
+     * Prompts for a password and returns it. The result is never empty.
      *
      * @param instead the options to suggest if there is no terminal
      * @throws IllegalArgumentException if there is no terminal, or nothing is typed

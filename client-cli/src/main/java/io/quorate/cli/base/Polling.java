@@ -6,10 +6,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Repeats a question to the cluster until its answer is the awaited one.
+ * Polls the cluster: repeats a request until the response meets a condition.
  *
- * @param pauseNanos the pause between two questions
- * @param givesUp whether to ask no more, as after a deadline or Ctrl-C
+ * @param pauseNanos the pause between two requests
+ * @param givesUp returns true when polling should stop, such as after a deadline or Ctrl-C
  */
 public record Polling(long pauseNanos, BooleanSupplier givesUp) {
 
@@ -18,12 +18,15 @@ public record Polling(long pauseNanos, BooleanSupplier givesUp) {
         return new Polling(pauseNanos, () -> System.nanoTime() - deadlineNanos >= 0);
     }
 
-    /** This polling, which also gives up after Ctrl-C. */
+    /** Returns a copy that also gives up when the command is interrupted by Ctrl-C. */
     public Polling interruptedWith(Subcommand command) {
         return new Polling(pauseNanos, () -> command.wasInterrupted() || givesUp.getAsBoolean());
     }
 
-    /** Asks at least once. Returns the awaited answer, or else the last one. */
+    /**
+     * Calls {@code ask}, at least once, until its result satisfies {@code isAwaited} or polling
+     * gives up. Returns the last result in either case.
+     */
     public <T> T await(Supplier<T> ask, Predicate<T> isAwaited) {
         T answer = ask.get();
         while (!isAwaited.test(answer) && !givesUp.getAsBoolean()) {
@@ -34,7 +37,7 @@ public record Polling(long pauseNanos, BooleanSupplier givesUp) {
         return answer;
     }
 
-    /** Returns whether the condition has come true. */
+    /** Polls until the condition is true, and returns true. Returns false if polling gives up. */
     public boolean await(BooleanSupplier condition) {
         return await(condition::getAsBoolean, Boolean::booleanValue);
     }

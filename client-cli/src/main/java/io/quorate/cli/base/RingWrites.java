@@ -52,7 +52,10 @@ public final class RingWrites {
     private final AtomicReference<KvException> failure = new AtomicReference<>();
     private volatile boolean mayHaveWritten;
 
-    /** The writes go through {@code store}, which is the client or one of its sessions. */
+    /**
+     * Creates a writer for one quorum keyspace. The writes are sent through {@code store}, which is
+     * either {@code client} itself or one of its sessions.
+     */
     public RingWrites(Kv store, KvClient client, Ring ring) {
         QuorumOptions all = QuorumOptions.DEFAULT.withR(ring.replicas().size());
         this.allReplicas = client.with(client.options().withQuorum(all));
@@ -101,9 +104,9 @@ public final class RingWrites {
     }
 
     /**
-     * Deletes the values that the keys have now.
+     * Deletes the keys' current values.
      *
-     * @throws KvException on failure; any of the keys may be deleted all the same
+     * @throws KvException on failure; some or all of the keys may still have been deleted
      */
     public void delete(Collection<Bytes> keys) {
         forEach(keys, key -> written(() -> store.delete(key)).deleted());

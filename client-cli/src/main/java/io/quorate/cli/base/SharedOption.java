@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The options that all commands inherit. A command refuses the ones that it does not use. For
- * example, if 'delete --revision 2 k' ignored the revision, it would delete the current value.
+ * The options that all commands inherit. A command rejects any of these options that it does not
+ * use. For example, if 'delete --revision 2 k' ignored the revision, it would delete the current
+ * value.
  *
  * <p>Some unused options are still accepted, because scripts set them for all commands and ignoring
  * them is harmless. These are: values from environment variables, options before 'shell', the
@@ -63,19 +64,19 @@ public enum SharedOption {
         }
         CommandSpec command = last.commandSpec();
         if (last.isUsageHelpRequested()) return;
-        if (!(command.userObject() instanceof KvctlCommand user)) return;
+        if (!(command.userObject() instanceof KvctlCommand kvctlCommand)) return;
         for (SharedOption option : values()) {
-            if (user.uses().contains(option) || !given.contains(option.flag())) continue;
+            if (kvctlCommand.uses().contains(option) || !given.contains(option.flag())) continue;
             throw new ParameterException(
                     command.commandLine(), option.flag() + " has no effect on this command");
         }
     }
 
     public static void hideUnused(CommandSpec command) {
-        if (!(command.userObject() instanceof KvctlCommand user)) return;
+        if (!(command.userObject() instanceof KvctlCommand kvctlCommand)) return;
         for (SharedOption each : values()) {
             OptionSpec option = command.findOption(each.flag());
-            if (user.uses().contains(each) || option == null || option.hidden()) continue;
+            if (kvctlCommand.uses().contains(each) || option == null || option.hidden()) continue;
             command.remove(option);
             command.addOption(
                     OptionSpec.builder(option).hidden(true).scopeType(ScopeType.LOCAL).build());

@@ -76,8 +76,8 @@ public abstract class Subcommand extends KvctlCommand {
     }
 
     /**
-     * Closes the command's client, and runs a task with a new one. That one reads the files of
-     * certificates and credentials again.
+     * Closes the command's client, and runs a task with a new client. Opening the new client
+     * rereads the certificate and credential files.
      */
     protected final <T> T withNewClient(ClientTask<T> task) throws IOException {
         context().clients.close();
@@ -167,7 +167,9 @@ public abstract class Subcommand extends KvctlCommand {
         return Bytes.wrap(Arguments.bytes(argument));
     }
 
-    /** The value of a numeric option, in the form that the client takes. */
+    /**
+     * Converts the value of a numeric option to the {@code OptionalInt} that the client API takes.
+     */
     public static OptionalInt number(Optional<Integer> given) {
         return given.map(OptionalInt::of).orElseGet(OptionalInt::empty);
     }

@@ -10,7 +10,10 @@ public final class TempFileName {
 
     private TempFileName() {}
 
-    /** A temporary name unique to this process, in the file's directory and so on the same disk. */
+    /**
+     * A temporary file name that is unique to this process. It is in the same directory as {@code
+     * file}, and so on the same file system.
+     */
     public static Path of(Path file) {
         String own = ProcessHandle.current().pid() + "-" + LAST.incrementAndGet();
         return file.resolveSibling(file.getFileName() + "." + own + ".part");

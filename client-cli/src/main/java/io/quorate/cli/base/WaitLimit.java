@@ -3,16 +3,16 @@ package io.quorate.cli.base;
 import io.quorate.cli.output.ExitCode;
 
 /**
- * When a command stops waiting for replicas to move: at Ctrl-C, or at the end of a {@code
- * --timeout} on its command line. A timeout from elsewhere is sized for requests, and a move may
- * take hours.
+ * Decides when a command stops waiting for replicas to move: on Ctrl-C, or when a {@code --timeout}
+ * given on the command line expires. A timeout from the environment, the contexts file or the
+ * default is ignored: it is meant for single requests, and a move may take hours.
  */
 public final class WaitLimit {
 
     private final Subcommand command;
     private final long startNanos = System.nanoTime();
 
-    /** Starts the time. */
+    /** Creates the limit. The command's {@code --timeout} counts from this moment. */
     public WaitLimit(Subcommand command) {
         this.command = command;
     }
@@ -24,9 +24,10 @@ public final class WaitLimit {
     }
 
     /**
-     * Says that the wait has ended before the work, and returns the exit code for that.
+     * Returns the exit code for a command that stopped waiting before the cluster finished the
+     * change. After a timeout, also prints a note, unless the output is JSON.
      *
-     * @param statusCommand the command that shows how far the work is
+     * @param statusCommand the kvctl command that shows the change's progress, named in the note
      */
     public int giveUp(String statusCommand) {
         if (command.wasInterrupted()) return Interruption.EXIT_CODE;

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Batches any number of puts or deletes, in order, into as few transactions as limits allow. In a
- * partitioned keyspace, a batch is a transaction in each partition.
+ * Batches any number of puts or deletes, in order, into as few transactions as the size limits
+ * allow. In a partitioned keyspace, a batch is split into one transaction per partition.
  */
 public final class WriteBatcher {
 
@@ -39,7 +39,11 @@ public final class WriteBatcher {
     private volatile Optional<Header> last = Optional.empty();
     private boolean isPartlyDone;
 
-    /** {@code partitions} is asked only if the keyspace refuses a transaction. */
+    /**
+     * Creates a batcher. {@code partitions} looks up how the keyspace is partitioned. It is called
+     * only if the cluster rejects a batch as unsupported, which happens if the batch spans
+     * partitions.
+     */
     public WriteBatcher(Kv store, Supplier<Optional<Partitioning>> partitions) {
         this.store = store;
         this.partitions = partitions;
@@ -66,7 +70,10 @@ public final class WriteBatcher {
         return last;
     }
 
-    /** Adds a write of one key. {@code onResult} gets its result once its batch is done. */
+    /**
+     * Adds a write of one key. {@code onResult} receives the write's result after the batch that
+     * contains it has been applied.
+     */
     public void add(Bytes key, int bytes, Txn.Operation write, Consumer<TxnResult.Each> onResult) {
         boolean isFull =
                 batch.size() == Limits.TXN_LIST_MAX || batchBytes + bytes > BATCH_BYTES_MAX;
@@ -76,7 +83,10 @@ public final class WriteBatcher {
         batchBytes += bytes;
     }
 
-    /** Whether a batch has failed that may be done in some of its partitions. */
+    /**
+     * Whether a batch failed after it was split by partition. Some partitions may then have applied
+     * their share of the batch.
+     */
     public boolean isPartlyDone() {
         return isPartlyDone;
     }

@@ -177,11 +177,11 @@ public final class BenchCommand extends Subcommand {
     private static boolean keepsSiblings(KvClient there, String name) {
         if (there.siblings(bytes(KvTarget.key(0))).header().quorum().isEmpty()) return false;
         Optional<Ring> ring = there.keyspaces().describe(name).keyspace().ring();
-        return ring.filter(eachRing -> eachRing.conflict() == QuorumSettings.Conflict.SIBLINGS)
+        return ring.filter(settings -> settings.conflict() == QuorumSettings.Conflict.SIBLINGS)
                 .isPresent();
     }
 
-    /** Puts every key once. Returns the exit code, and says on standard error what failed. */
+    /** Puts every key once, and returns the exit code. Reports failures on standard error. */
     private int load(KvTarget target) throws IOException, InterruptedException {
         int loaders = pipeline ? LOAD_CLIENTS_PIPELINED : LOAD_CLIENTS;
         var loading = new ClosedLoop(target.puts(), Math.min(loaders, keys), keys);

@@ -53,7 +53,7 @@ public final class ClosedLoop {
         return completed;
     }
 
-    /** Ends the load early; its report covers the time until then. */
+    /** Stops the benchmark early. The report then covers only the time up to this call. */
     public void stop() {
         stopped.countDown();
     }

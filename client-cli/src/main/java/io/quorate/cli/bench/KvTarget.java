@@ -12,7 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Sends the load to Quorate, with callbacks of the Java client. */
+/** Sends benchmark requests to Quorate, using the Java client's callback API. */
 public final class KvTarget {
 
     /** How many random values the puts use: enough that compression gains nothing from repeats. */
@@ -35,8 +35,9 @@ public final class KvTarget {
     }
 
     /**
-     * Makes every put to one keyspace read its key first, to get a causal context. {@code keyspace}
-     * is the index of a keyspace that keeps siblings, which would otherwise pile up.
+     * Makes every put to one keyspace read its key first, to get a causal context. Without the
+     * context, each put would add another sibling (concurrent value) to the key. {@code keyspace}
+     * is the index of a keyspace that keeps siblings.
      */
     public void readBeforePuts(int keyspace) {
         withSiblings.set(keyspace);

@@ -17,9 +17,9 @@ public interface Target {
         void succeeded();
 
         /**
-         * The request failed, or its outcome is unknown.
+         * Reports that the request failed, or that its outcome is unknown.
          *
-         * @param kind a word by which failures are counted; there are only a few
+         * @param kind the error category under which the failure is counted; there are only a few
          */
         void failed(String kind);
     }

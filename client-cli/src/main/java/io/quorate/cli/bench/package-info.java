@@ -1,7 +1,7 @@
 /**
- * Measures a store in a closed loop: each client has one request outstanding. Everything behind
- * {@link io.quorate.cli.bench.Target} can be measured, so that stores are compared under the same
- * load.
+ * A closed-loop benchmark: each client has one request outstanding. It can measure any store that
+ * implements {@link io.quorate.cli.bench.Target}, so different stores can be compared under the
+ * same load.
  *
  * <p>Start reading at {@link io.quorate.cli.bench.ClosedLoop}.
  */

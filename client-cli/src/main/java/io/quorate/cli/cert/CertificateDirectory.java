@@ -60,7 +60,10 @@ record CertificateDirectory(Path root) {
         writeNew(root.resolve(CA), pem("CERTIFICATE", own.certificate().getEncoded()), PUBLIC);
     }
 
-    /** Reads the CA. The first certificate in the file signs; others may follow during rotation. */
+    /**
+     * Reads the CA's key and certificate. The first certificate in {@code ca.crt} is used for
+     * signing; during a CA rotation, the file may contain more.
+     */
     Credential readAuthority() throws IOException {
         PemFile certificates = PemFile.read(root.resolve(CA));
         PemFile key = PemFile.read(root.resolve(CA_KEY));

@@ -45,7 +45,7 @@ import java.util.List;
         })
 public final class GroupCommand extends CommandGroup {
 
-    /** The most replicas of a placed group. */
+    /** The maximum number of replicas of a placed group (a group on only some of the members). */
     public static final int COPIES_MAX = 7;
 
     /** A command whose first argument names a group. */
@@ -65,7 +65,10 @@ public final class GroupCommand extends CommandGroup {
                             .formatted(name, all.getFirst(), all.getLast()));
         }
 
-        /** A partitioned keyspace has several groups. */
+        /**
+         * The numbers of the groups that the GROUP argument names. There are several only if the
+         * argument is the name of a partitioned keyspace.
+         */
         final List<Integer> numbers(KvClient client) {
             if (name.matches("[0-9]{1,9}")) return List.of(Integer.parseInt(name));
             return client.keyspaces()

@@ -83,10 +83,7 @@ final class GroupMoveCommand extends GroupCommand.Named {
             if (!wasInterrupted()) print(moving, group, State.OPEN, begun);
             return limit.giveUp("kvctl placement");
         }
-        return ended.get()
-                        .group(group)
-                        .filter(eachGroup -> eachGroup.replicas().contains(to))
-                        .isPresent()
+        return ended.get().group(group).filter(placed -> placed.replicas().contains(to)).isPresent()
                 ? print("moved " + move, group, State.OVER, begun)
                 : refuse("MOVE_CANCELLED", "the move of " + move + " was cancelled");
     }

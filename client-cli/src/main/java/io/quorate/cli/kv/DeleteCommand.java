@@ -113,7 +113,8 @@ public final class DeleteCommand extends WriteCommand {
             throw usageError(
                     "--atomic needs keys with one partition key:"
                             + " a delete across partitions is done in one after the other");
-        // The cluster refuses a fence across partitions, before it deletes anything.
+        // With --fence, send the range as a single delete. The cluster rejects a fencing token on a
+        // delete across partitions, before it deletes anything.
         if (spanned.isPresent() && !isGiven("--fence"))
             return deleteInParts(count -> deletePartitions(store, range, spanned.get(), count));
         try {
@@ -127,9 +128,10 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     /**
-     * Deletes keys in several changes, and prints the result.
+     * Deletes keys in several requests, which are not atomic together, and prints the result.
      *
-     * @param deletes does the deletes, counts their keys, and returns the header to print
+     * @param deletes runs the deletes, adds the number of deleted keys to its argument, and returns
+     *     the response header to print
      */
     private int deleteInParts(Function<AtomicLong, Header> deletes) throws IOException {
         var count = new AtomicLong();
@@ -143,7 +145,10 @@ public final class DeleteCommand extends WriteCommand {
         return report(new DeleteResult(last, count.get()));
     }
 
-    /** Deletes a range in one partition after the other. Returns a header without a revision. */
+    /**
+     * Deletes a range, one partition at a time. The returned header has no revision, because each
+     * partition counts its own revisions.
+     */
     private Header deletePartitions(
             Kv store, Keys.Range range, Partitioning partitions, AtomicLong count) {
         List<Header> headers = new ArrayList<>();

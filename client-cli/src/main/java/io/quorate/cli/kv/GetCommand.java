@@ -117,7 +117,10 @@ public final class GetCommand extends ReadCommand {
         printNote(what + ". Merge them with '" + resolveCommand(key, found) + "'.");
     }
 
-    /** Whether the values are a set's elements, not siblings. A set's response has no write ids. */
+    /**
+     * Whether the values are the elements of a set, rather than conflicting values (siblings). A
+     * response for a set is recognized by its lack of write ids.
+     */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();
     }
@@ -134,7 +137,10 @@ public final class GetCommand extends ReadCommand {
         return words.add(Text.word(key)).add("VALUE").toString();
     }
 
-    /** Keys with the same number can be read at one revision. */
+    /**
+     * The key's partition; 0 if the keyspace is not partitioned or only one key is read. Keys in
+     * the same partition can be read at the same revision.
+     */
     private int partitionOf(Bytes key) {
         return isSeveral() ? partitions().map(partitioning -> partitioning.of(key)).orElse(0) : 0;
     }

@@ -54,7 +54,10 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         return partitions;
     }
 
-    /** Does work in the partition of one group alone, in the session of {@code store} if any. */
+    /**
+     * Runs {@code work} against only the partition that the given group holds. If {@code store} is
+     * a session, the work runs in that session and advances its token.
+     */
     final <T> T inPartition(Kv store, int group, Function<Kv, T> work) {
         KvClient partition = client.onlyPartitionIn(group);
         if (!(store instanceof Session whole)) return work.apply(partition);

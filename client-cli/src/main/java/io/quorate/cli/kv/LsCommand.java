@@ -31,7 +31,10 @@ import java.util.Set;
         })
 public final class LsCommand extends ReadCommand {
 
-    /** So many of the longest keys fit one result of the client. */
+    /**
+     * The number of names per page. Even if all keys have the maximum length, a page stays within
+     * the client's size limit for one result.
+     */
     private static final int PAGE_NAMES = 1_000;
 
     @Parameters(

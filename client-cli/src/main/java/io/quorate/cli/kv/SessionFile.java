@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Saves a session token in a file from one command to the next. */
 final class SessionFile {
 
-    /** The size limit of a session file, which every valid token fits. */
+    /** The maximum size of a session file. Every valid session token is smaller. */
     private static final int BYTES_MAX = 128 << 10;
 
     @Option(
@@ -107,7 +107,10 @@ final class SessionFile {
         }
     }
 
-    /** Merges the file's token into the session. Returns whether the file has the merged token. */
+    /**
+     * Merges the file's token into the session. Returns true if the file already contains the
+     * merged token, so that it need not be rewritten.
+     */
     private static boolean isSaved(Session session, Path path) throws IOException {
         Token there = read(path);
         session.merge(there);

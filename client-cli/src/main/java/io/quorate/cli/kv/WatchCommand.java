@@ -230,7 +230,7 @@ public final class WatchCommand extends Subcommand {
         print(
                 mark.revision()
                         + "\tPROGRESS"
-                        + token.map(eachToken -> "\t" + eachToken).orElse(""),
+                        + token.map(resumeToken -> "\t" + resumeToken).orElse(""),
                 json ->
                         field(
                                 begin(json, "progress", mark.revision()).field("node", mark.node()),
@@ -238,7 +238,7 @@ public final class WatchCommand extends Subcommand {
     }
 
     private static void field(Json json, Optional<Token> token) {
-        token.ifPresent(eachToken -> json.field("token", eachToken.toString()));
+        token.ifPresent(resumeToken -> json.field("token", resumeToken.toString()));
     }
 
     /** Prints a line that is not a change: {@code reset} or {@code live}. */

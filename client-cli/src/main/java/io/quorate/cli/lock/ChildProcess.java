@@ -87,8 +87,8 @@ final class ChildProcess {
     }
 
     /**
-     * Waits a little until the system no longer lists the ended processes, so that a script that
-     * looks for them after kvctl finds none.
+     * Waits briefly until the terminated processes have left the process table, so that a script
+     * that checks for them after kvctl exits finds none.
      */
     void awaitGone() {
         long deadline = System.nanoTime() + GONE_NANOS_MAX;

@@ -129,7 +129,10 @@ public final class ElectCommand extends KeyspaceScopedCommand {
         }
     }
 
-    /** If the queue is full, drops the oldest change: only the latest leader counts. */
+    /**
+     * Appends a leader change to the queue. If the queue is full, drops the oldest change, since
+     * only the latest leader matters.
+     */
     private static <T> void addLast(BlockingQueue<T> all, T latest) {
         while (!all.offer(latest)) all.poll();
     }

@@ -20,7 +20,7 @@ final class LockRunner {
     /** The exit code if the command cannot be started, the same as in a shell. */
     private static final int NOT_STARTED = 127;
 
-    /** How long a command may take to end itself when kvctl is interrupted. */
+    /** When kvctl is interrupted: how long the child process has to exit before it gets SIGKILL. */
     private static final Duration INTERRUPTED_GRACE = Duration.ofSeconds(2);
 
     private final KvctlCommand owner;
@@ -31,9 +31,9 @@ final class LockRunner {
     private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
 
     /**
-     * @param owner the subcommand, which prints and takes Ctrl-C
+     * @param owner the running subcommand, used to print output and to handle Ctrl-C
      * @param held "the lock" or "the leadership", for messages
-     * @param isHeld whether the lock is still held, by this process's own clock
+     * @param isHeld whether the lock is still held, judged by this process's own clock
      * @param lost completes when the lock is lost
      */
     LockRunner(

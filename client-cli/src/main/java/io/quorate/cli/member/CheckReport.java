@@ -37,7 +37,8 @@ record CheckReport(CheckResult result, boolean isSafe) {
     }
 
     private void fields(Json json) {
-        json.field("safe", isSafe).objects("keyspaces", result.impacts(), it -> fields(json, it));
+        json.field("safe", isSafe)
+                .objects("keyspaces", result.impacts(), impact -> fields(json, impact));
         json.header(result.header());
     }
 

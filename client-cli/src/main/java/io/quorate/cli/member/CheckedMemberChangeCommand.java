@@ -16,7 +16,10 @@ import java.util.function.Function;
 /** A change of members or voters, which the leader checks for its effect on every keyspace. */
 abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
 
-    /** A change: its {@link #summary}, how to ask for it, and how to check it in a dry run. */
+    /**
+     * A membership change: the text for {@link #summary}, the call that requests the change, and
+     * the call that checks it for {@code --dry-run}.
+     */
     record Change(
             String summary,
             Function<ClusterChanges, CompletableFuture<ChangeResult>> request,

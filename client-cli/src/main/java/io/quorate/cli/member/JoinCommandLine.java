@@ -53,8 +53,8 @@ final class JoinCommandLine {
 
     /**
      * The {@code --site} flag for a new node; empty if the cluster uses no sites. Without the flag,
-     * the node would form a site of its own. Losing that node would then stop a cluster that uses
-     * {@code --standby-timeout}, which requires a majority of every site to answer.
+     * the node would form a site of its own. With {@code --standby-timeout}, the cluster needs
+     * answers from a majority of every site, so losing that one node would stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";
@@ -63,8 +63,9 @@ final class JoinCommandLine {
     }
 
     /**
-     * Chooses a new node's client port: its peer port plus the offset that an existing member has
-     * between the two ports. If that port is taken, the next free one.
+     * Chooses a new node's client port: its peer port plus the offset between an existing member's
+     * peer port and client port. If a member on the same host uses that port, takes the next free
+     * port.
      */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =
@@ -87,7 +88,9 @@ final class JoinCommandLine {
                 - Address.parse(member.peerAddress()).port();
     }
 
-    /** Whether a member runs on the same machine, as far as addresses tell. */
+    /**
+     * Whether the member runs on the same host as {@code peer}, judging by their peer addresses.
+     */
     private static boolean isOnSameHost(Address peer, Peer member) {
         return Address.isValid(member.peerAddress())
                 && Address.parse(member.peerAddress()).host().equals(peer.host());

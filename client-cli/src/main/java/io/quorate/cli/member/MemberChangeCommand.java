@@ -77,7 +77,7 @@ abstract class MemberChangeCommand extends Subcommand {
         }
     }
 
-    /** Reads {@code NAME=HOST:PORT}, each name once. */
+    /** Parses {@code NAME=HOST:PORT} arguments. A name that appears twice is a usage error. */
     final Map<String, String> addresses(List<String> arguments) {
         Map<String, String> addresses = new LinkedHashMap<>();
         for (String argument : arguments) {

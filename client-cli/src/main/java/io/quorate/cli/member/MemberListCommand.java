@@ -45,7 +45,10 @@ import java.util.concurrent.TimeUnit;
         })
 final class MemberListCommand extends Subcommand {
 
-    /** The clock offset above which a member is highlighted, as in the alert ClockIsOff. */
+    /**
+     * The clock offset above which a member's row is highlighted. The monitoring alert ClockIsOff
+     * uses the same threshold.
+     */
     private static final Duration OFFSET_MAX = Duration.ofMillis(500);
 
     @Option(

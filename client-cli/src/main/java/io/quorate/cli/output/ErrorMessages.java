@@ -31,7 +31,8 @@ public final class ErrorMessages {
      * The error message as text.
      *
      * @param verb the subcommand
-     * @param options the names of the subcommand's options. The advice names no others
+     * @param options the names of the subcommand's options, so that the advice suggests only
+     *     options that the subcommand has
      */
     public static String message(String verb, Set<String> options, KvException why) {
         return "kvctl " + verb + ": " + cause(why) + "; " + outcome(verb, options, why) + ".";
@@ -55,7 +56,10 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }
 
-    /** The name that scripts see. For compatibility, the reason OTHER is named PROTOCOL_BROKEN. */
+    /**
+     * The error reason's name in JSON output. For compatibility with existing scripts, the reason
+     * OTHER is printed as PROTOCOL_BROKEN.
+     */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }

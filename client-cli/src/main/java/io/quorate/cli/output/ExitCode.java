@@ -20,10 +20,10 @@ public final class ExitCode {
     /** I/O failed on stdin, stdout or a file. Changes already made in the cluster remain. */
     public static final int BROKEN_STREAM = 5;
 
-    /** A compare of the transaction did not hold, so the cluster did its {@code else} part. */
+    /** A transaction's condition was false, so the cluster ran its {@code else} branch. */
     public static final int COMPARE_FAILED = 6;
 
-    /** The cluster broke a guarantee. */
+    /** {@code kvctl verify} found that the cluster violated a consistency guarantee. */
     public static final int VIOLATED = 7;
 
     /** A checker reached its limit and could not decide whether the cluster broke a guarantee. */

@@ -69,7 +69,10 @@ public final class HeaderFormatter {
         return staleness.isZero() ? "before" : staleness.toMillis() + " ms or more before";
     }
 
-    /** The text after a write's verb, such as ", revision 7" or " on n1 and n3". */
+    /**
+     * The suffix for a write's success message: ", revision 7" in a consensus keyspace, or " on n1
+     * and n3" in a quorum keyspace.
+     */
     public static String ofWrite(Header header) {
         return header.quorum()
                 .map(write -> " " + QuorumFormatter.describeWrite(write))
@@ -77,7 +80,8 @@ public final class HeaderFormatter {
     }
 
     /**
-     * Whether a consensus keyspace's response is from several partitions, and so has no revision.
+     * Whether a response from a consensus keyspace was merged from several partitions. A merged
+     * response has no revision.
      */
     private static boolean isMerged(Header header) {
         return header.group() != Groups.FIRST && header.term() == 0 && header.revision() == 0;

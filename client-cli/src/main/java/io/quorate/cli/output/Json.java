@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 
 /**
  * Writes one JSON object, field by field, in the order of the calls. A call that would break the
- * nesting throws {@link IllegalStateException}. The first instance loads Jackson, so make one only
- * if it will be printed.
+ * nesting throws {@link IllegalStateException}. Creating the first instance loads Jackson, which is
+ * slow, so create an instance only if its JSON will be printed.
  */
 public final class Json {
 
@@ -190,7 +190,10 @@ public final class Json {
         return escaped.toString();
     }
 
-    /** Writes backspace and form feed as Unicode escapes, as earlier releases did. */
+    /**
+     * Writes backspace and form feed as Unicode escapes rather than Jackson's short escapes, so
+     * that the output is identical across kvctl releases.
+     */
     @SuppressWarnings("serial") // never serialized
     private static final class Escapes extends CharacterEscapes {
 

@@ -27,15 +27,16 @@ public final class OutputPipe {
     private OutputPipe() {}
 
     /**
-     * Waits until nobody reads standard output any more, as after {@code head} has its line.
+     * Blocks until the reader of standard output closes the pipe, as {@code head} does once it has
+     * read enough lines.
      *
-     * @return false if this system cannot tell
+     * @return false if this operating system cannot detect a closed pipe
      */
     public static boolean awaitReaderGone() {
         return isReaderGone(NO_TIMEOUT);
     }
 
-    /** Whether nobody reads standard output any more; false if this system cannot tell. */
+    /** Whether the reader of standard output has closed the pipe; false if the OS cannot tell. */
     static boolean isReaderGone() {
         return isReaderGone(NO_WAIT);
     }

@@ -20,11 +20,10 @@ public final class QuorumFormatter {
 
     /** The replicas that answered a read, and the read repairs that they got. */
     static String describeRead(QuorumReceipt read) {
-        var describe = new StringJoiner("; ", "", ".").add(all(read.replicas()) + " answered");
-        if (read.repairs().isEmpty() && read.replicas().size() > 1) describe.add("they agreed");
-        read.repairs()
-                .forEach(repair -> describe.add(repair.replica() + " " + describeRepair(repair)));
-        return describe.toString();
+        var text = new StringJoiner("; ", "", ".").add(all(read.replicas()) + " answered");
+        if (read.repairs().isEmpty() && read.replicas().size() > 1) text.add("they agreed");
+        read.repairs().forEach(repair -> text.add(repair.replica() + " " + describeRepair(repair)));
+        return text.toString();
     }
 
     private static String describeRepair(QuorumReceipt.Repair repair) {

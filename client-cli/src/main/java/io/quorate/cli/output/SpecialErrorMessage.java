@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replaces a reason's usual error message where that would mislead. {@code marker} is the text in
- * the member's message that identifies the case.
+ * An error message for a special case in which the usual message for the {@code reason} would
+ * mislead. The case is recognized by the substring {@code marker} in the server's error message.
  */
 record SpecialErrorMessage(Reason reason, String marker, String description, String advice) {
 

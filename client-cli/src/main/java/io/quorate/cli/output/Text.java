@@ -12,8 +12,9 @@ public final class Text {
     private Text() {}
 
     /**
-     * The text of bytes. Control characters, backslashes and bytes that are not UTF-8 become {@code
-     * \xNN}. So two different byte strings never look the same, and none disturbs a terminal.
+     * Formats bytes as printable text. Control characters, backslashes and bytes that are not UTF-8
+     * become {@code \xNN}. So two different byte strings never look the same, and the output cannot
+     * garble a terminal.
      */
     public static String escaped(Bytes bytes) {
         return bytes.text().map(Text::escapedText).orElseGet(() -> escapedBytes(bytes));
@@ -29,7 +30,7 @@ public final class Text {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Bytes as one word of a command line, for bash and for 'kvctl shell'. */
+    /** Quotes bytes as a single command-line argument, valid in bash and in 'kvctl shell'. */
     public static String word(Bytes bytes) {
         String text = escaped(bytes);
         if (text.matches("[\\w./:,=+-]+")) return text;

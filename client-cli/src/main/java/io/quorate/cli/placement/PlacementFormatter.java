@@ -99,17 +99,18 @@ final class PlacementFormatter {
     }
 
     private static String cell(Placement.Group group, String member) {
-        Optional<Placement.Move> move = group.move().filter(eachMove -> !eachMove.isCancelled());
-        if (move.filter(eachMove -> eachMove.to().equals(member)).isPresent()) return "+";
+        Optional<Placement.Move> move = group.move().filter(open -> !open.isCancelled());
+        if (move.filter(active -> active.to().equals(member)).isPresent()) return "+";
         if (!group.replicas().contains(member)) return ".";
         String follower = group.learners().contains(member) ? "s" : "o";
         String role = group.leader().equals(member) ? "L" : follower;
-        return move.filter(eachMove -> eachMove.from().equals(member)).isPresent()
-                ? role + "-"
-                : role;
+        return move.filter(active -> active.from().equals(member)).isPresent() ? role + "-" : role;
     }
 
-    /** A line about what keeps a group from a move that it needs, or else about its open move. */
+    /**
+     * A status line for a group. If the group needs a replica move that cannot start, the line says
+     * why. Otherwise it describes the move in progress. Empty if neither applies.
+     */
     static Optional<String> note(Placement.Group group) {
         String name = "group " + group.number();
         return group.obstacle()

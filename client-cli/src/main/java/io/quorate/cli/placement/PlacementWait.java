@@ -14,12 +14,15 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Waits for moves of replicas, and prints what holds them up. */
+/** Waits for replica moves to finish, and prints the reason if a move is blocked. */
 public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit) {
 
     private static final long PAUSE_NANOS = 200_000_000;
 
-    /** Polls until no group is awaited. Returns that status, or empty at the limit. */
+    /**
+     * Polls the placement status until {@code awaited} finds no more groups to wait for, and
+     * returns that status. Returns empty if the wait limit (timeout or Ctrl-C) is reached first.
+     */
     public Optional<Placement.Status> until(
             Function<Placement.Status, List<Placement.Group>> awaited) {
         Set<String> told = new HashSet<>();

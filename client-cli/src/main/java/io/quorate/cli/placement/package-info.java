@@ -1,2 +1,2 @@
-/** The commands that show and steer the placement of groups on members. */
+/** The commands that show and control which members hold the replicas of each group. */
 package io.quorate.cli.placement;

@@ -73,7 +73,10 @@ public final class ShellCommand extends KvctlCommand {
     private final Runner runner;
     private final Function<Streams, CommandLine> commandTree;
 
-    /** {@code commandTree} builds kvctl with all its subcommands, for completion. */
+    /**
+     * Creates the command. {@code commandTree} builds the picocli model of kvctl with all its
+     * subcommands, which the shell uses for tab completion.
+     */
     public ShellCommand(Runner runner, Function<Streams, CommandLine> commandTree) {
         this.runner = runner;
         this.commandTree = commandTree;

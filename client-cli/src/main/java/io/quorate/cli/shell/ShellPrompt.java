@@ -28,7 +28,10 @@ final class ShellPrompt implements Shell.Lines {
 
     private static final String PROMPT = "kvctl> ";
 
-    /** JLine's patterns for the lines to keep out of the history, since they may hold values. */
+    /**
+     * JLine's patterns for the lines that {@code --history no-values} does not save: put and txn
+     * commands, which may contain stored values.
+     */
     private static final String WITH_VALUES = "*put*:*txn*";
 
     enum History {

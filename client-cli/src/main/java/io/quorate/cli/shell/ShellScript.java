@@ -12,7 +12,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Reads shell commands from standard input. Ctrl-C ends the running one and skips the rest. */
+/**
+ * Reads shell commands from standard input. Ctrl-C cancels the running command and skips the
+ * remaining commands.
+ */
 final class ShellScript implements Shell.Lines {
 
     /** The charset that maps each byte to one character, so that no byte is lost. */

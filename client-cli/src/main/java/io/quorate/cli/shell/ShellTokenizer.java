@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a text of kvctl's shell into commands and their words, as {@code sh} does. The end of a
- * line ends a command: a terminal passes on pasted lines together. White space ends a word. Text in
- * {@code '...'} is taken literally. A backslash makes the next character literal; inside {@code
- * "..."} it does so only before a quote or a backslash. {@code $'...'} has {@link Escapes}. {@code
- * #} begins a comment. Nothing is substituted.
+ * Splits the input of kvctl's shell into commands and their words, as {@code sh} does. A newline
+ * ends a command; the input can have several lines, because a terminal delivers pasted lines
+ * together. White space ends a word. Text in {@code '...'} is taken literally. A backslash makes
+ * the next character literal; inside {@code "..."} it does so only before a quote or a backslash.
+ * {@code $'...'} supports {@link Escapes}. {@code #} begins a comment. There is no variable or
+ * command substitution.
  */
 final class ShellTokenizer {
 
@@ -35,7 +36,7 @@ final class ShellTokenizer {
         this.text = text;
     }
 
-    /** The words of each command. */
+    /** Splits the text into commands, and returns the list of words of each command. */
     static List<List<String>> of(String text) throws SyntaxException {
         var split = new ShellTokenizer(text);
         while (split.at < text.length()) split.step(text.charAt(split.at++));

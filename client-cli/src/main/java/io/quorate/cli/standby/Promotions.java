@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What the commands that promote a site and that recover a cluster have in common. */
+/** Code shared by {@code kvctl standby promote} and {@code kvctl placement recover}. */
 final class Promotions {
 
     /** The time allowed for a change of the primary site, in addition to {@code --timeout}. */
@@ -39,7 +39,10 @@ final class Promotions {
                 .await(() -> answerOf(ask).filter(isDone), Optional::isPresent);
     }
 
-    /** Empty after most errors: during the change, members restart and refuse older tokens. */
+    /**
+     * Makes a request, and returns empty on any error except PERMISSION_DENIED. Errors are expected
+     * during a promotion or recovery, because members restart and then reject older auth tokens.
+     */
     private static <T> Optional<T> answerOf(Supplier<T> ask) {
         try {
             return Optional.of(ask.get());
@@ -50,8 +53,9 @@ final class Promotions {
     }
 
     /**
-     * Whether a member that answers a call still accepts the client's token. A token that was
-     * issued without a leader ends with a restart of its member, and waiting does not help.
+     * Runs {@code call} to test whether the member still accepts the client's auth token. A token
+     * that a member issued while the cluster had no leader becomes invalid when that member
+     * restarts, so retrying with it is pointless. Any other error is thrown.
      */
     static boolean acceptsToken(Runnable call) {
         try {
@@ -79,15 +83,19 @@ final class Promotions {
                 "keyspaces that go on from a minority of their replicas",
                 report.minorityKeyspaces());
         streams.listLine("keyspaces that have no data left, and are lost", report.lostKeyspaces());
-        for (Standby.Surplus it : report.surpluses())
+        for (Standby.Surplus surplus : report.surpluses())
             streams.line(
                     "%s has %s more changes in %s, which the promotion of site %s could keep"
-                            .formatted(it.member(), it.changes(), it.keyspace(), it.site()));
+                            .formatted(
+                                    surplus.member(),
+                                    surplus.changes(),
+                                    surplus.keyspace(),
+                                    surplus.site()));
         streams.listLine(
                 "standby members that do not answer, and may have more", report.silentMembers());
     }
 
-    /** Whether two reports give up the same. */
+    /** Whether two promotion reports keep the same voters and describe the same data loss. */
     static boolean loseTheSame(Standby.PromotionReport one, Standby.PromotionReport other) {
         return one.promotion().voters().equals(other.promotion().voters())
                 && one.promotion().tornKeyspaces().equals(other.promotion().tornKeyspaces())
@@ -110,11 +118,11 @@ final class Promotions {
             json.objects(
                     "surpluses",
                     report.surpluses(),
-                    it ->
-                            json.field("keyspace", it.keyspace())
-                                    .field("member", it.member())
-                                    .field("site", it.site())
-                                    .field("changes", it.changes()));
+                    surplus ->
+                            json.field("keyspace", surplus.keyspace())
+                                    .field("member", surplus.member())
+                                    .field("site", surplus.site())
+                                    .field("changes", surplus.changes()));
         if (!report.silentMembers().isEmpty()) json.field("silent_members", report.silentMembers());
     }
 
@@ -122,7 +130,11 @@ final class Promotions {
         return why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why);
     }
 
-    /** Reports a promotion that may have frozen members, or throws if it has changed nothing. */
+    /**
+     * Handles a failed promotion or recovery. Rethrows the error if the attempt certainly changed
+     * nothing. Otherwise tells the user to repeat the command, because members may be left frozen
+     * (accepting no log entries), and returns the exit code.
+     */
     static int interrupted(Subcommand command, String name, KvException why) {
         if (hasChangedNothing(why)) throw why;
         String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";

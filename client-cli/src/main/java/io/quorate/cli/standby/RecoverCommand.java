@@ -59,7 +59,8 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // A failed dry run has frozen nobody, so its error needs no warning.
+        // A dry run freezes no member's log, so if it fails, the user need not be warned to repeat
+        // the command.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {
@@ -88,7 +89,11 @@ public final class RecoverCommand extends Subcommand {
         return ExitCode.UNREACHABLE;
     }
 
-    /** A group's only voter restarts when it freezes. That ends the attempt, so it is repeated. */
+    /**
+     * Runs the recovery, with retries. A recovery first freezes the members, so that they accept no
+     * more log entries. A member that is the only voter of a group restarts at that point, which
+     * makes the attempt fail.
+     */
     private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;
         try {
@@ -110,7 +115,10 @@ public final class RecoverCommand extends Subcommand {
         }
     }
 
-    /** The member that answers first. The cluster may have no leader. */
+    /**
+     * Picks the member that coordinates the recovery: the first that answered a status request. It
+     * need not be the leader, since the cluster may have none.
+     */
     private Standby.Member coordinator(KvClient client) {
         MemberStatuses.Row first =
                 MemberStatuses.require(client, globals().endpoints()).members().getFirst();

@@ -30,7 +30,7 @@ public record ClusterHealth(
     /** The most revisions that a healthy member may lag, given the writes in flight under load. */
     public static final long LAG_REVISIONS_MAX = 10_000;
 
-    /** The words by which a member's refusal says that its disk was wiped. */
+    /** The text in a member's error message that shows that its disk was wiped. */
     public static final String LOST_DISK = "has lost its data directory";
 
     /**
@@ -83,7 +83,8 @@ public record ClusterHealth(
      * @throws KvException if no majority confirms one
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // A description is a linearizable read too, and needs no key of the group.
+        // Describing a keyspace is a linearizable read too, and does not require a key that is
+        // stored in the keyspace's group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);

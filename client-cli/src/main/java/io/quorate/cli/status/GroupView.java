@@ -18,10 +18,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** One group, as the members that answer (at least one) see it. The map's keys are member ids. */
+/**
+ * The status of one consensus group, as reported by each member that answered. The map is keyed by
+ * member id, and has at least one entry.
+ */
 public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
-    /** Fetches the groups, sorted by number, from the reachable members. Old releases list none. */
+    /**
+     * Fetches the groups, sorted by number, from the reachable members. A member that runs a
+     * release without multiple groups reports no groups.
+     */
     static List<GroupView> fetch(KvClient client, MemberStatuses cluster) {
         List<CompletableFuture<GroupList>> asked = new ArrayList<>();
         for (MemberStatuses.Row row : cluster.rows()) {

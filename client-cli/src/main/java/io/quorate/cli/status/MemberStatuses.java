@@ -80,7 +80,11 @@ public record MemberStatuses(List<Row> rows) {
                 cluster.rows.stream().filter(one -> !cluster.isNoMember(one)).toList());
     }
 
-    /** Like {@code fetch}, for a client of a group. Of a placed group, asks only the replicas. */
+    /**
+     * Like {@code fetch}, but gets each member's status in the given consensus group. {@code there}
+     * must be a client bound to that group. If the group is placed on only some members, the result
+     * covers only those members.
+     */
     public static MemberStatuses ofGroup(KvClient there, int group, List<String> endpoints) {
         Optional<List<String>> replicas = PlacedGroups.replicas(PlacedGroups.of(there), group);
         if (replicas.isEmpty()) return fetch(there, endpoints);
@@ -189,7 +193,9 @@ public record MemberStatuses(List<Row> rows) {
         return rows.stream().anyMatch(one -> one.status().isPresent());
     }
 
-    /** One row for each member, with its id. Those that answered come first. */
+    /**
+     * One row for each member, with the member's id filled in. Members that answered come first.
+     */
     public List<Row> members() {
         Map<String, Row> byId = new LinkedHashMap<>();
         for (Row one : rows) {
@@ -254,6 +260,8 @@ public record MemberStatuses(List<Row> rows) {
 
     /** The consensus engine's word for a leader's term: "term" in Raft, "ballot" in Paxos. */
     String termLabel() {
-        return statuses().stream().anyMatch(it -> it.engine().equals("paxos")) ? "ballot" : "term";
+        return statuses().stream().anyMatch(status -> status.engine().equals("paxos"))
+                ? "ballot"
+                : "term";
     }
 }

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The table of members in {@code status} and {@code top}. It begins with id, role and term, and
- * ends with the version. A member that is down shows its address, and then why it is down.
+ * The table of members in {@code kvctl status} and {@code kvctl top}. Its first columns are id,
+ * role and term, and its last is the version. The row of a member that is down shows the member's
+ * address, followed by the error.
  */
 final class MemberTable {
 

@@ -9,12 +9,18 @@ import io.quorate.client.core.Reason;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the placed groups, which a member lists only if it holds them. */
+/**
+ * Looks up the placed groups, which have replicas on only some members. A member's own list of
+ * groups is not enough, because it omits the groups of which that member has no replica.
+ */
 public final class PlacedGroups {
 
     private PlacedGroups() {}
 
-    /** The placed groups that the user may see. A cluster of an older release has none. */
+    /**
+     * The placed groups that the user is allowed to see. Empty if the cluster runs a release that
+     * does not support placement.
+     */
     public static List<Placement.Group> of(KvClient client) {
         try {
             return client.placement().status().groups();
@@ -24,7 +30,10 @@ public final class PlacedGroups {
         }
     }
 
-    /** Says that a placed group is lost, or that none of its replicas answers. */
+    /**
+     * The message for a placed group that reports no status: either the group has lost all its
+     * replicas, or none of them answers.
+     */
     public static String whySilent(Placement.Group group) {
         String name = "group %d (%s)".formatted(group.number(), group.keyspace());
         return group.isLost()
@@ -38,7 +47,7 @@ public final class PlacedGroups {
     /** The members that hold a group; empty if the group is on all members. */
     static Optional<List<String>> replicas(List<Placement.Group> placed, int group) {
         return placed.stream()
-                .filter(eachGroup -> eachGroup.number() == group)
+                .filter(candidate -> candidate.number() == group)
                 .findAny()
                 .map(Placement.Group::replicas);
     }

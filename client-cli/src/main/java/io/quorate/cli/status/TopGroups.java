@@ -26,7 +26,8 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     }
 
     private static Map<Integer, Long> applied(List<GroupView> groups) {
-        return groups.stream().collect(toMap(GroupView::number, it -> it.best().appliedIndex()));
+        return groups.stream()
+                .collect(toMap(GroupView::number, group -> group.best().appliedIndex()));
     }
 
     private double rate(GroupView group) {
@@ -36,7 +37,8 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     /** The groups to show: those without a leader, and then the busiest. */
     List<GroupView> outstanding() {
         Comparator<GroupView> order =
-                Comparator.comparing(GroupView::hasLeader).thenComparingDouble(it -> -rate(it));
+                Comparator.comparing(GroupView::hasLeader)
+                        .thenComparingDouble(group -> -rate(group));
         return groups.stream().sorted(order).limit(ROWS_MAX).toList();
     }
 

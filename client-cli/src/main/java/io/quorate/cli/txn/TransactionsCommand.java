@@ -64,7 +64,9 @@ public final class TransactionsCommand extends CommandGroup {
         }
 
         /**
-         * With placed groups, no one member knows all. If none answers, one more call tells why.
+         * Lists the open transactions. If some groups are on only some members, no single member
+         * knows all transactions, so this merges the lists of all members. If no member returns a
+         * list, it makes one more ordinary call, whose exception gives the cause.
          */
         private List<Transactions.Open> open(KvClient client) {
             if (PlacedGroups.of(client).isEmpty())

@@ -30,7 +30,7 @@ final class TxnTokenizer {
             return words.get(at);
         }
 
-        /** The statement without its first words. */
+        /** The statement without its first {@code count} words. */
         Statement skip(int count) {
             return new Statement(line, words.subList(count, words.size()));
         }

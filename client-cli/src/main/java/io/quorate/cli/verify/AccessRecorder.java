@@ -36,7 +36,8 @@ final class AccessRecorder {
 
     /** Whether any put was acknowledged. */
     boolean hasWritten() {
-        return history().stream().anyMatch(it -> it.kind() == Kind.PUT && it.replicas() > 0);
+        return history().stream()
+                .anyMatch(access -> access.kind() == Kind.PUT && access.replicas() > 0);
     }
 
     /** Records a read from {@code r} replicas that has just ended. */

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The bank workload: {@code each} accounts in every keyspace. Transfers move amounts between them,
- * so the sum of all balances must never change.
+ * The bank workload. Every keyspace has the same number of accounts, given by {@code each}.
+ * Transfers move amounts between accounts, so the sum of all balances must never change.
  */
 public record Accounts(List<String> keyspaces, String prefix, int each) {
 

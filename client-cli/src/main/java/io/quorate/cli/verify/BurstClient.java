@@ -45,8 +45,8 @@ final class BurstClient {
 
     /**
      * Creates a client that appears in the history as {@link #SIZE} clients, numbered from {@code
-     * firstNumber}. It runs operations concurrently, but a history allows each client only one at a
-     * time.
+     * firstNumber}. This is needed because it runs operations concurrently, while a history allows
+     * only one outstanding operation per client.
      */
     BurstClient(
             int firstNumber,
@@ -123,9 +123,9 @@ final class BurstClient {
     }
 
     /**
-     * Whether to make this write large; under overload, every second one is. An overloaded leader
-     * refuses a large write but has room for the small one after it. This tests that the small
-     * write does not overtake the large one.
+     * Whether to make this write large. In an overload test, every second write is large. An
+     * overloaded leader refuses a large write but has room for the small write after it. This tests
+     * that the small write does not overtake the large write.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

@@ -19,7 +19,10 @@ import java.util.Optional;
 /** One checker's verdict on a history. {@code checker} is its name in the report. */
 public record Finding(String checker, Verdict verdict) {
 
-    /** Operations in a session are checked for all four session guarantees, others for none. */
+    /**
+     * Tells the checker which session guarantees to verify: all four for an operation in a session,
+     * and none for any other operation.
+     */
     private static final Promises IN_SESSIONS = (operation, _) -> operation.session() != 0;
 
     /**
@@ -72,7 +75,7 @@ public record Finding(String checker, Verdict verdict) {
         if (whyInconclusive.isEmpty()) return findings;
         var undecided = new Verdict.Undecided(whyInconclusive.get());
         return findings.stream()
-                .map(it -> new Finding(it.checker, it.verdict.and(undecided)))
+                .map(finding -> new Finding(finding.checker, finding.verdict.and(undecided)))
                 .toList();
     }
 

@@ -13,7 +13,10 @@ public enum Load {
         this.singleRequests = singleRequests;
     }
 
-    /** How many ordinary requests a client sends between scenarios like write bursts or locks. */
+    /**
+     * How many ordinary requests a client sends between two special scenarios, such as a burst of
+     * writes or taking the lock.
+     */
     int singleRequests() {
         return singleRequests;
     }

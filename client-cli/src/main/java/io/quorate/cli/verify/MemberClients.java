@@ -25,13 +25,16 @@ final class MemberClients implements AutoCloseable {
     /** The most clients to open for one member, since each keeps a thread until the run ends. */
     static final int CLIENTS_MAX = 32;
 
-    /** The client now used to reach one member, and whether that member has failed recently. */
+    /** The current client for one member, and whether that member has failed recently. */
     static final class Member {
 
         private final KvClient.Builder opener;
         private volatile long backoffUntilNanos = System.nanoTime();
 
-        /** All clients so far. A replaced client stays open: it may have calls in flight. */
+        /**
+         * All clients opened for this member. A replaced client stays open, because it may have
+         * calls in flight.
+         */
         private final List<KvClient> opened = new ArrayList<>();
 
         private volatile KvClient client;
@@ -91,12 +94,12 @@ final class MemberClients implements AutoCloseable {
         Duration whole = Duration.ofNanos(client.options().timeoutNanos());
         Duration timeout = whole.compareTo(READ_TIMEOUT) < 0 ? whole : READ_TIMEOUT;
         for (String address : addresses) {
-            var one =
+            var builder =
                     KvClient.builder()
                             .securityOf(client)
                             .endpoints(List.of(address))
                             .options(client.options().withTimeout(timeout));
-            members.add(new Member(one));
+            members.add(new Member(builder));
         }
     }
 

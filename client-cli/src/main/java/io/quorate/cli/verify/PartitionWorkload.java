@@ -35,9 +35,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * Clients that write, read and list the keys of a partitioned keyspace, beside a watch. Each
- * partition has a history of its own, for the usual checkers. A range is an operation in all of
- * them. Thread-safe.
+ * A workload whose clients write, read and list the keys of a partitioned keyspace, while a watch
+ * follows the changes. Each partition has its own history, which the usual checkers verify. A range
+ * read is recorded in the history of every partition. Thread-safe.
  */
 public final class PartitionWorkload implements AutoCloseable {
 
@@ -65,12 +65,16 @@ public final class PartitionWorkload implements AutoCloseable {
         this.members = new MemberClients(client, addresses);
     }
 
-    /** How many operations the histories have. */
+    /** The total number of operations recorded in the histories of all partitions. */
     public long operations() {
         return recorders.stream().mapToLong(WorkloadRecorder::size).sum();
     }
 
-    /** The step of a new client. Its number is above 0, and one thread repeats it. */
+    /**
+     * Creates a workload client, and returns a task that runs one of its operations. A single
+     * thread must call that task in a loop. {@code number} identifies the client, and must be above
+     * 0.
+     */
     public Runnable newClient(int number, SplittableRandom random) {
         return new Client(number, random)::step;
     }
@@ -111,7 +115,7 @@ public final class PartitionWorkload implements AutoCloseable {
         members.close();
     }
 
-    /** One client. Its writes and its session reads form one session. */
+    /** One workload client. Its writes and its session-consistency reads share one session. */
     private final class Client {
 
         private final int number;

@@ -59,8 +59,8 @@ final class QuorumWorkloadClient {
     }
 
     /**
-     * Makes one call to the counters or the sets of another keyspace, outside the session. Throws
-     * {@code KvException} if it fails.
+     * Runs one operation on a counter or set in the given keyspace, without using this client's
+     * session. Throws {@code KvException} if the operation fails.
      */
     void work(String keyspace, DataTypeWorkload workload) {
         int replicas = 1 + random.nextInt(copies);

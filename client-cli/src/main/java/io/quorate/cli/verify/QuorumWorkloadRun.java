@@ -28,8 +28,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Creates three kinds of quorum keyspace: one that keeps concurrent values (siblings), one of
- * counters and one of sets. Runs clients on them, checks the history, and deletes them.
+ * Creates three quorum keyspaces: one that keeps concurrent values (siblings), one of counters and
+ * one of sets. Runs clients against them, checks the history, and deletes the keyspaces.
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
@@ -157,7 +157,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         return 0;
     }
 
-    /** Waits until all members return the same keys and values. Ignores those that are down. */
+    /** Waits until all members return the same keys and values. Ignores members that are down. */
     static Verdict agreement(MemberClients members) {
         long end = System.nanoTime() + CONVERGENCE_TIMEOUT.toNanos();
         while (true) {

@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Watches all keys of a partitioned keyspace on its own thread. It often closes its watch, and goes
- * on from the token. Afterwards it checks that no change was lost or repeated.
+ * Watches all keys of a partitioned keyspace, on its own thread. To test resumption, it frequently
+ * closes the watch and reopens it from the last resume token. Afterwards it checks that no change
+ * was lost or repeated.
  */
 final class ResumedWatch implements AutoCloseable {
 
@@ -36,7 +37,10 @@ final class ResumedWatch implements AutoCloseable {
     /** How long the watch may take to catch up after the last write. */
     private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
-    /** A watch is closed after this many revisions, often in the middle of a response. */
+    /**
+     * The watch is closed and resumed after this many revisions. That often happens in the middle
+     * of a server response that carries several revisions.
+     */
     private static final int REVISIONS_PER_WATCH = 37;
 
     private record Change(String key, Optional<String> value) {}
@@ -45,7 +49,10 @@ final class ResumedWatch implements AutoCloseable {
     private final Partitioning partitions;
     private final Thread thread;
 
-    /** Each partition's changes by their revision. Guarded by this, like the two fields below. */
+    /**
+     * The changes that the watch has delivered, as one map per partition, keyed by revision. The
+     * lock on {@code this} guards this field, {@code anomalies} and {@code token}.
+     */
     private final List<NavigableMap<Long, Change>> changes;
 
     private final List<Anomaly> anomalies = new ArrayList<>();
@@ -108,7 +115,10 @@ final class ResumedWatch implements AutoCloseable {
         }
     }
 
-    /** Waits for the watch, and looks in it for each acknowledged write of each partition. */
+    /**
+     * Waits until the watch has caught up, and then checks that it delivered every acknowledged
+     * write of every partition exactly once.
+     */
     Verdict check(List<History> histories) {
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
         Verdict verdict = new Verdict.Holds(0);

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Creates three keyspaces in new groups, runs a {@link TxnWorkload} there, and deletes them. */
+/**
+ * Creates three keyspaces, each in a new consensus group, runs a {@link TxnWorkload} on them, and
+ * deletes the keyspaces.
+ */
 final class TxnWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     private static final List<String> ENGINES = List.of("raft", "paxos", "raft");

@@ -76,8 +76,8 @@ public abstract class WorkloadDriver<R> {
     }
 
     /**
-     * Runs each client on its own thread, and waits for all. Throws {@code CompletionException} if
-     * one has crashed.
+     * Runs each client on its own thread, and waits for all clients to finish. Throws {@code
+     * CompletionException} if a client has crashed.
      */
     final void runClients(ClientFactory factory) {
         await(startClients(factory));

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 
 /**
- * Tests one keyspace for any length of time in bounded memory. A round is one {@link WorkloadRun}.
- * When its history is full, the checkers check it, and the next round begins.
+ * Tests one keyspace for any length of time in bounded memory, by splitting the test into rounds.
+ * Each round is one {@link WorkloadRun}. When a round's history reaches its size limit, that
+ * history is checked, and the next round begins.
  */
 final class WorkloadRounds {
 

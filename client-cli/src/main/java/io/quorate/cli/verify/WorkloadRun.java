@@ -50,10 +50,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     /**
      * The settings of a run.
      *
-     * @param addresses of the members
-     * @param prefix of every key; no other keys begin with it
-     * @param operationsMax the run ends early after about this many, or sooner if its ranges are
-     *     large
+     * @param addresses the members' client addresses
+     * @param prefix the prefix of all keys of the run; no other key may begin with it
+     * @param operationsMax the run ends early after about this many operations, or sooner if its
+     *     range reads cover many keys
      */
     public record Settings(
             List<String> addresses,
@@ -168,8 +168,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * Runs reads after the workload, to reveal the writes that no client has read yet. Returns
-     * whether all reads were answered.
+     * Runs the final reads after the workload, so that the history also shows the effect of writes
+     * that no client has read yet. Returns whether all reads were answered.
      */
     private boolean read(KvClient from, List<Invocation> reads, OperationExecutor executor) {
         for (Invocation read : reads) {
@@ -218,8 +218,9 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * One client, on its own thread. It sends single requests, and now and then runs a scenario: a
-     * burst of writes, or writes under the lock. Its writes and its session reads form one session.
+     * One workload client, on its own thread. It sends single requests, and periodically runs a
+     * scenario: a burst of writes, or writes under the lock. Its writes and its session-consistency
+     * reads share one session.
      */
     private final class Client {
 
