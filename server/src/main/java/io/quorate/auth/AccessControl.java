@@ -50,7 +50,10 @@ public final class AccessControl {
     public enum Port {
         CLIENTS,
         PEERS,
-        /** The calls that this node makes for a call of etcd's API that a member has forwarded. */
+        /**
+         * Internal calls that this node makes to serve an etcd API call that another member
+         * forwarded to it.
+         */
         FORWARDED_ETCD
     }
 
@@ -176,7 +179,10 @@ public final class AccessControl {
         return authenticator.hasHomes();
     }
 
-    /** The user of a credential that needs no verification any more; empty if there is none. */
+    /**
+     * The user that a call's credential identifies. Empty if it identifies nobody, or is a token
+     * that this node has not verified yet.
+     */
     public Optional<User> user(Optional<String> authorization, RemoteEnd remote) {
         return authenticator.known(authorization, remote).flatMap(authenticator::user);
     }

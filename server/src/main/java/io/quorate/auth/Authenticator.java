@@ -78,7 +78,10 @@ final class Authenticator {
         else oidc.orElseThrow().verify(secret, address, refused, then);
     }
 
-    /** No secret of the cluster's own has a dot. */
+    /**
+     * Whether a secret is treated as a JWT from the identity provider. A dot is enough to tell,
+     * because the tokens and API keys that the cluster issues never contain one.
+     */
     private boolean isJwt(String secret) {
         return oidc.isPresent() && secret.indexOf('.') >= 0;
     }
@@ -158,14 +161,19 @@ final class Authenticator {
                 boolean isRevoked =
                         !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
                 Optional<Caller> named = user.map(byName::get).map(User::caller);
-                // A tenant with a wrong certificate must not fall into the default keyspace.
+                // If any user has a home keyspace, refuse a certificate that names no known user.
+                // Otherwise a tenant with the wrong certificate would be treated as anonymous, and
+                // would use the default keyspace instead of its own.
                 if (isRevoked || (named.isEmpty() && hasHomes)) yield Optional.empty();
                 yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }
         };
     }
 
-    /** Whether a credential has ended by time, or with the key that has signed it. */
+    /**
+     * Whether a credential is past its expiry time, or is a JWT whose signing key the identity
+     * provider has withdrawn.
+     */
     boolean hasExpired(Credential credential) {
         return switch (credential) {
             case Credential.Token token -> tokens.hasExpired(token);
@@ -195,7 +203,9 @@ final class Authenticator {
                         == Access.ALLOWED;
     }
 
-    /** The user whom a credential names, even if it was signed out since. */
+    /**
+     * The user that a credential identifies, even if a later sign-out has revoked the credential.
+     */
     Optional<User> user(Credential credential) {
         return caller(credential).flatMap(known.first()::user);
     }

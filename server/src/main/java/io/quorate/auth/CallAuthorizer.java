@@ -29,8 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Authorizes one call by its method's policy and the rights that this node knows now: when the call
- * begins, at each request, and while it stays open. Runs on the event loop.
+ * Authorizes one gRPC call, using its method's access policy and this node's current copy of the
+ * permissions. Checks when the call begins, at each request, and while the call stays open. Runs on
+ * the event loop.
  */
 public final class CallAuthorizer {
 
@@ -103,7 +104,10 @@ public final class CallAuthorizer {
                 : new CallAuditor(node, this).start(call, headers, next);
     }
 
-    /** Reads the call's credential if that needs no waiting. If not, call {@link #authenticate}. */
+    /**
+     * Reads the call's credential if that is possible without waiting. Otherwise returns false, and
+     * the caller must use {@link #authenticate}.
+     */
     public boolean authenticateAtOnce(Metadata headers) {
         if (port != Port.CLIENTS || policy == AccessPolicy.ACCESS_OPEN) return true;
         if (areUsersOn() || mayMissUsers(headers)) return false;
@@ -138,7 +142,10 @@ public final class CallAuthorizer {
         else node.sync().catchUp(_ -> read.run());
     }
 
-    /** Finds the keyspace that this call means. Call it once the credential has been read. */
+    /**
+     * Returns the selector that picks the keyspace for requests that name none. Call this method
+     * after the call's credential has been read.
+     */
     public KeyspaceSelector selector() {
         boolean isBelieved = port == Port.CLIENTS || node.isMember(remote);
         return new KeyspaceSelector(node, isBelieved ? credential : new Credential.Invalid());
@@ -194,7 +201,7 @@ public final class CallAuthorizer {
         return remote.user().filter(_ -> isByCertificate);
     }
 
-    /** The node that has made or forwarded the call; empty if a client has called directly. */
+    /** The node that made or forwarded the call; empty if a client has called directly. */
     String viaNode() {
         boolean isOfNode = port != Port.CLIENTS || permit.caller().isEmpty();
         return isOfNode ? remote.node().orElseGet(remote::ipAddress) : "";
@@ -375,7 +382,7 @@ public final class CallAuthorizer {
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator.caller(credential);
-        if (node.requiresUsers()) caller = caller.filter(eachCaller -> !eachCaller.isAnonymous());
+        if (node.requiresUsers()) caller = caller.filter(user -> !user.isAnonymous());
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
         permit.setCaller(caller);

@@ -20,7 +20,10 @@ public record CallerHeader(Caller caller, String address) {
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-caller", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** An external user also has its name, in hex, and its roles. */
+    /**
+     * The header's format: user id, credential generation and client address. For a single sign-on
+     * user, the name (in hex) and the roles follow.
+     */
     private static final Pattern FORM =
             Pattern.compile(
                     "(\\d{1,18}),(\\d{1,18}),([0-9a-f.:]{0,45})"

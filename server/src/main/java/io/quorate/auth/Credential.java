@@ -19,7 +19,7 @@ sealed interface Credential {
 
     /**
      * A verified certificate naming a user. If that user is unknown, the caller is anonymous,
-     * unless any user has a home.
+     * unless some user has a home keyspace: then the certificate is refused.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
@@ -37,7 +37,7 @@ sealed interface Credential {
     /**
      * The claims of a token whose signature was verified.
      *
-     * @param expiresMillis by the wall clock of the member that signed it
+     * @param expiresMillis the expiry time, by the wall clock of the member that signed the token
      * @param renewedUntilMillis for a sliding token (one that each use renews), its current expiry
      *     at this member
      */
@@ -63,7 +63,7 @@ sealed interface Credential {
     /**
      * A verified token of the identity provider.
      *
-     * @param keyThumbprint names the provider's key that has signed it
+     * @param keyThumbprint identifies the provider's key that signed the token
      */
     record Jwt(Caller caller, long expiresMillis, String keyThumbprint) implements Credential {}
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds the keyspace that a call means if its requests name none: the one that its port or header
- * names, or else the home of its user. Runs on the event loop.
+ * Selects the keyspace for a call whose requests name none: the keyspace given by the call's port
+ * or header, or else the home keyspace of the calling user. Runs on the event loop.
  */
 public final class KeyspaceSelector {
 
@@ -29,9 +29,11 @@ public final class KeyspaceSelector {
     }
 
     /**
-     * Calls back at once, unless this node must first catch up on users and keyspaces.
+     * Selects the call's keyspace. Calls back at once, unless this node must first fetch the latest
+     * users and keyspaces from the leader.
      *
-     * @param then gets an empty result if nothing selects a keyspace
+     * @param named the keyspace given by the call's port or header, if any
+     * @param then gets an empty result if no keyspace is named and the user has no home keyspace
      */
     public void select(
             Optional<String> named,
@@ -66,7 +68,11 @@ public final class KeyspaceSelector {
                 : user().filter(User::hasHome).flatMap(user -> known.select(user.home()));
     }
 
-    /** Only a user who may see all keyspaces learns that one does not exist. */
+    /**
+     * The error for a keyspace that could not be selected. A named keyspace is reported as "not
+     * found" only to a user who may see all keyspaces. Other users get an access error, so they
+     * cannot probe for names.
+     */
     private StatusRuntimeException whyNot(Optional<String> named) {
         if (named.isEmpty())
             return ApiError.KEYSPACE_NOT_FOUND.notDone(
@@ -81,7 +87,7 @@ public final class KeyspaceSelector {
     private Access access(int keyspace) {
         KnownRights known = node.rights();
         if (!known.first().isEnabled()) return Access.ALLOWED;
-        // The default keyspace is no secret.
+        // Every user may select the default keyspace, because its existence is no secret.
         return node.authenticator
                 .caller(credential)
                 .map(

@@ -73,7 +73,10 @@ public final class KnownRights {
         else otherGroups.put(group, state);
     }
 
-    /** Sets the reports that tell the rights' version of placed groups on other nodes. */
+    /**
+     * Sets the source of other nodes' status reports. For groups hosted on other nodes, the reports
+     * say which version of the users and roles each group has applied.
+     */
     public void follow(NodeReports ofNodes) {
         reports = Optional.of(ofNodes);
     }
@@ -170,7 +173,11 @@ public final class KnownRights {
                 .or(() -> inFirstGroup(table -> table.live(id)));
     }
 
-    /** The newest directory counts. Group 1's state may be older, and list an ended group. */
+    /**
+     * The keyspace index, rebuilt whenever the directory changes. It uses the newest directory that
+     * this node has seen, because the local replica of group 1 may lag and still list a deleted
+     * group.
+     */
     @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
     private Index index() {
         Directory newest = directory.get();
@@ -193,9 +200,10 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user may use what a group's keyspaces share: its leases, registrations and
-     * revisions. In group 1, a user with a home needs a grant for that. Other groups refuse all
-     * calls without one.
+     * Whether a user may use the resources that all keyspaces of a group share: leases, client
+     * registrations and revisions. In group 1, a user with a home keyspace needs a grant on one of
+     * the group's keyspaces. Other groups need no check here, because they refuse every call from a
+     * user without such a grant.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()
@@ -207,7 +215,7 @@ public final class KnownRights {
                                         .isPresent());
     }
 
-    /** Whether a keyspace that a user owns has this group to itself. */
+    /** Whether the group is dedicated to a single keyspace, and the user owns that keyspace. */
     boolean ownsGroup(Privileges user, GroupId group) {
         return keyspaceOf(group).filter(keyspace -> user.owns(keyspace.id())).isPresent();
     }
@@ -218,7 +226,10 @@ public final class KnownRights {
                 || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
     }
 
-    /** Those of these keyspaces whose group has not yet applied this version of the rights. */
+    /**
+     * The names of the keyspaces whose group has not yet applied this version of the users and
+     * roles. Considers only the keyspace ids that {@code keyspaces} accepts.
+     */
     public List<String> laggingKeyspaces(long version, IntPredicate keyspaces) {
         return directory.get().locations().stream()
                 .filter(location -> keyspaces.test(location.keyspace().id()))

@@ -26,32 +26,47 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Turns the tokens of an identity provider into credentials. One thread verifies them, and another
- * fetches the provider's keys. So a provider that is down delays only tokens of an unknown key.
- * Call on the event loop.
+ * Turns the tokens of an identity provider into credentials. One thread verifies the tokens, and
+ * another fetches the provider's public keys. So an outage of the provider delays only the tokens
+ * that are signed with a key that this node does not have yet. Call on the event loop.
  */
 final class OidcTokens {
 
     private static final Logger LOG = LoggerFactory.getLogger(OidcTokens.class);
 
-    /** How often the keys are fetched, which ends the tokens of a key that was withdrawn. */
+    /**
+     * How often the provider's public keys are fetched. Once a fetch shows that a key was
+     * withdrawn, the tokens signed with that key stop working.
+     */
     private static final Duration REFRESH = Duration.ofMinutes(5);
 
-    /** The least pause between two fetches, so that no client can flood the provider. */
+    /**
+     * The minimum interval between two fetches of the provider's keys, so that clients cannot make
+     * this node flood the provider.
+     */
     private static final Duration FETCH_PAUSE = Duration.ofSeconds(1);
 
     /** The pause after a fetch has failed. */
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
-    /** How many tokens may wait to be verified, and how many for the provider's keys. */
+    /**
+     * The limit for each of two queues: tokens that wait to be verified, and tokens that wait for a
+     * fetch of the provider's keys.
+     */
     private static final int WAITING_MAX = 256;
 
-    /** The size of the caches of verified and of refused tokens. They hold only their hashes. */
+    /**
+     * The size of the caches of verified and of refused tokens. Both caches store a hash of each
+     * token, not the token itself.
+     */
     private static final int VERIFIED_MAX = 8_192;
 
     private static final long LOG_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** How long a refused token is refused without a look, so that its retries cost nothing. */
+    /**
+     * How long a token's refusal is cached. Retries within this time are refused without verifying
+     * the token again.
+     */
     private static final long REFUSAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private record Waiter(Consumer<StatusRuntimeException> refused, Consumer<Credential> then) {}
@@ -68,10 +83,15 @@ final class OidcTokens {
     /** When tokens were last refused, by their hashes. */
     private final RecentlyUsed<Bytes, Long> refusals = new RecentlyUsed<>(VERIFIED_MAX);
 
-    /** The calls that wait for each token. Thousands may share one. */
+    /**
+     * The calls that wait for each token to be verified. Thousands of calls may share one token.
+     */
     private final Map<String, List<Waiter>> waiters = new HashMap<>();
 
-    /** The tokens of unknown keys, which wait for the next fetch to begin. */
+    /**
+     * Tokens signed with a key that this node does not have. They wait for the next fetch of the
+     * provider's keys to begin.
+     */
     private List<Pending> lackingKey = new ArrayList<>();
 
     private ProviderKeys keys = ProviderKeys.NONE;
@@ -152,7 +172,11 @@ final class OidcTokens {
         return refusals.get(Secrets.hashApiKey(token));
     }
 
-    /** A token counts against its address only once, so a stale client locks no neighbour out. */
+    /**
+     * Rejects a forged token. Only the token's first rejection counts toward the rate limit of the
+     * client's IP address. So a client that keeps retrying an old token does not lock out other
+     * clients at the same address.
+     */
     private void rejectAsForged(Pending pending, String why) {
         if (refusedNanos(pending.token()).isEmpty()) throttle.charge(pending.address());
         reject(pending, why);
@@ -172,7 +196,10 @@ final class OidcTokens {
         waiters.remove(pending.token()).forEach(waiter -> waiter.refused().accept(why));
     }
 
-    /** While the provider fails, a token does not wait: its client may try another member. */
+    /**
+     * Queues a token until the provider's keys are fetched again. If the last fetch failed or the
+     * queue is full, fails the token's calls at once, so that the client can try another member.
+     */
     private void awaitKey(Pending pending) {
         if (hasFetchFailed || lackingKey.size() == WAITING_MAX) failWithoutKey(pending);
         else lackingKey.add(pending);
@@ -232,8 +259,8 @@ final class OidcTokens {
             for (Pending pending : waiting)
                 verify(
                         pending,
-                        eachPending ->
-                                rejectAsForged(eachPending, "the provider does not have its key"));
+                        stillUnknown ->
+                                rejectAsForged(stillUnknown, "the provider does not have its key"));
         }
     }
 

@@ -41,7 +41,10 @@ public final class Passwords {
      */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** HMACs of failed sign-ins. A repeat tests no new password, so it is not rate-limited. */
+    /**
+     * HMACs of failed sign-ins. Repeating a failed sign-in tests no new password, so the repeat
+     * does not count toward the rate limit.
+     */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
     /** The number of pending checks per client network. */

@@ -97,8 +97,9 @@ public final class Permit {
     }
 
     /**
-     * A permit for a command that the node issues for this call. A leader and the state machine
-     * would take {@link #NODE} for anonymous, so it names root, or the caller if there is no root.
+     * A permit for a command that the node issues on its own behalf while serving this call. The
+     * permit names the root user, or the caller if no root user exists. {@link #NODE} would not
+     * work here, because the leader and the state machine would treat its command as anonymous.
      */
     public Permit asRoot() {
         Optional<Caller> root = known.first().named(User.ROOT).map(User::caller);
@@ -218,15 +219,19 @@ public final class Permit {
     }
 
     /**
-     * The keyspaces that the caller may see now. The result still holds after the call has ended
-     * the caller's credential, as a sign-out does.
+     * The keyspaces that the caller may see at this moment. The predicate uses a snapshot of the
+     * permissions, so it still works after the call revokes the caller's own credential, as a
+     * sign-out does.
      */
     public IntPredicate visibleKeyspaces() {
         Accounts accounts = known.first();
         return keyspace -> authorize(accounts, user -> user.sees(keyspace)) == Access.ALLOWED;
     }
 
-    /** Whether the caller has a home and may not observe, so that others' sizes are hidden. */
+    /**
+     * Whether the caller is a tenant: a user who has a home keyspace and lacks the {@code OBSERVE}
+     * right. Sizes that would reveal other users' load are hidden from a tenant.
+     */
     public boolean isTenant() {
         return authorize(
                         known.newest(group),

@@ -123,8 +123,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether the user may write in the group. A tenant may not change the default keyspace's
-     * revisions.
+     * Whether the user has write permission on any key, as needed to skip a group's revisions. In
+     * group 1, a tenant (a user with a home keyspace) is refused unless it may see the default
+     * keyspace, whose revisions would change too.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);

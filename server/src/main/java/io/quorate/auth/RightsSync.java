@@ -25,7 +25,10 @@ public final class RightsSync {
         void caughtUp(boolean isCurrent);
     }
 
-    /** The limit on queued calls. Each keeps its headers, even after it is canceled. */
+    /**
+     * The most calls that may wait for this node to catch up. A waiting call keeps its headers in
+     * memory, even after it is canceled.
+     */
     private static final int WAITING_MAX = 2_048;
 
     /**

@@ -4,7 +4,8 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.GroupId;
 
 /**
- * The keyspace that a call means if its requests name none, and the group or ring that holds it.
+ * The keyspace to use for a call whose requests name none, and the group or ring that holds that
+ * keyspace.
  */
 public record SelectedKeyspace(int id, String name, GroupId group, boolean isQuorum) {
 

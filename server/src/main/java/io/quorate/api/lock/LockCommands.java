@@ -41,8 +41,9 @@ final class LockCommands {
     /** Puts the value only if the key is an entry of the lock's queue and has a different value. */
     private static Operation putIfChanged(Keys.One key, Command.Put put) {
         var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
-        var unlessSo = new Command.Txn(List.of(holds), List.of(), List.of(put));
-        return new Command.Txn(List.of(attached(key, put.lease())), List.of(unlessSo), List.of());
+        var putUnlessEqual = new Command.Txn(List.of(holds), List.of(), List.of(put));
+        return new Command.Txn(
+                List.of(attached(key, put.lease())), List.of(putUnlessEqual), List.of());
     }
 
     /**
@@ -68,7 +69,9 @@ final class LockCommands {
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
-        // A key that names no lease is no entry, so it gets two compares that cannot both hold.
+        // A key without a lease id in its name is not a queue entry, and must not be deleted. For
+        // such a key, use two compares that contradict each other, so the transaction's condition
+        // fails.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         return new Command.Txn(
                 List.of(created(key, place.createRevision()), isEntry), List.of(delete), List.of());

@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Describes and repairs a quorum keyspace, even while group 1 (metadata) has no majority. */
+/** Describes and repairs a quorum keyspace, even while group 1 has no majority. */
 public record RingKeyspaceService(ServedRing ring, RingResponses replies)
         implements BindableService {
 

@@ -22,7 +22,11 @@ import java.util.Optional;
 /** Streams a quorum keyspace's key range in pages, at the client's pace. Runs on the event loop. */
 final class RingRangeStream {
 
-    /** With a delimiter, so many keys are read after a folder. The next may be a folder too. */
+    /**
+     * The initial and minimum number of keys per read in a range with a delimiter, which lists keys
+     * with a common prefix as one folder. It is small because the next keys may all belong to one
+     * folder, which yields only one result.
+     */
     private static final int KEYS_AFTER_FOLDER = 4;
 
     private static final int KEYS_BETWEEN_FOLDERS_MAX = 1_024;
@@ -37,10 +41,16 @@ final class RingRangeStream {
     private RingRequestOptions options;
     private Bytes from;
 
-    /** With a delimiter: the lowest name that may still be listed. */
+    /**
+     * For a range with a delimiter: the lowest key or folder name that may still be returned. Lower
+     * names were already returned, or precede the range.
+     */
     private Bytes unlisted;
 
-    /** With a delimiter: the size of the next read. It is twice what the last one has listed. */
+    /**
+     * For a range with a delimiter: how many keys the next read asks for. Normally twice the number
+     * of keys and folders that the previous read yielded.
+     */
     private int keysAhead = KEYS_AFTER_FOLDER;
 
     private long keys;
@@ -86,7 +96,8 @@ final class RingRangeStream {
     }
 
     void begin() {
-        call.setOnCancelHandler(() -> {}); // Without one, a page for a cancelled call throws.
+        // Without a cancel handler, gRPC throws when a page is sent to a cancelled call.
+        call.setOnCancelHandler(() -> {});
         call.setOnReadyHandler(
                 () -> {
                     if (waitsForCaller) readNext();
@@ -132,7 +143,8 @@ final class RingRangeStream {
             Responses.send(call, page.setLast(true).setMore(hasMore).build());
             return;
         }
-        // Even a page without keys tells the caller that this member still works on the range.
+        // Send the page even if it has no keys, to show the client that the read is making
+        // progress.
         call.onNext(page.build());
         from = next.get();
         options = options.forNextPage(found.session());
@@ -140,7 +152,11 @@ final class RingRangeStream {
         responseMemory.whenAvailable(this::readNext);
     }
 
-    /** Leaves out the keys whose folder is listed already, or begins before the range. */
+    /**
+     * For a range with a delimiter, keeps only the first key of each folder (common key prefix).
+     * Drops the keys of a folder that was already returned, or whose name sorts before the start of
+     * the range.
+     */
     private List<RingReply.Item> firstOfEachFolder(List<RingReply.Item> items) {
         if (folders.isOff()) return items;
         List<RingReply.Item> firsts = new ArrayList<>();
@@ -154,12 +170,16 @@ final class RingRangeStream {
             unlisted = name.successor();
         }
         keysAhead = Math.clamp(2L * firsts.size(), KEYS_AFTER_FOLDER, KEYS_BETWEEN_FOLDERS_MAX);
-        // A page of deleted keys says nothing about folders.
+        // A page with only deleted keys gives no hint of folder sizes, so read the maximum next.
         if (items.isEmpty()) keysAhead = KEYS_BETWEEN_FOLDERS_MAX;
         return firsts;
     }
 
-    /** Skips only a folder that is listed. A page of tombstones may end within another one. */
+    /**
+     * The key at which the next read starts; empty if the range is finished. Skips the rest of a
+     * folder (common key prefix) only if that folder was already returned. A page of tombstones may
+     * end inside a folder that was not returned yet, and that folder must still be read.
+     */
     private Optional<Bytes> resumeAt(Bytes next) {
         if (folders.isOff()) return Optional.of(next);
         return folders.resumeAt(unlisted).map(first -> first.compareTo(next) > 0 ? first : next);

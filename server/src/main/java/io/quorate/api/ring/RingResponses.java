@@ -82,7 +82,10 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
         return header(options, done.session()).setQuorum(receipt(done.receipt())).build();
     }
 
-    /** A delete also reports whether a part of a counter or set is left, as one value. */
+    /**
+     * The response header for a delete. For a counter or set, the receipt's value count is 1 if
+     * part of the counter or set survived the delete, and 0 otherwise.
+     */
     ResponseHeader ofDelete(RingRequestOptions options, RingReply.Done done) {
         var receipt = receipt(done.receipt()).toBuilder();
         if (holdsDataType()) receipt.setValues(Math.min(1, done.receipt().siblings()));

@@ -17,7 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The parts of one ring that its services use, only on the event loop.
+ * What the gRPC services of one quorum keyspace need from its local replica. Used only on the event
+ * loop.
  *
  * @param keyspace the keyspace as it was created
  * @param epochs supplies the cluster's current epoch
@@ -51,7 +52,10 @@ public record ServedRing(
         if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
     }
 
-    /** Whether this node's keys stand for the keyspace's. A new replica has yet to fetch them. */
+    /**
+     * Whether the key and byte counts of this node's replica can be reported as the keyspace's
+     * size. A new replica's counts cannot, because it has not fetched all keys yet.
+     */
     public boolean knowsSize() {
         RingStatus now = status.get();
         return now.condition() == ReplicaCondition.SERVING

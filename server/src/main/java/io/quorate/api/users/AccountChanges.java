@@ -132,7 +132,9 @@ public record AccountChanges(
 
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
-        // This is how an etcd client adds root, and the addition must show without a password too.
+        // An etcd client's "add user root" arrives here, because root already exists. If the client
+        // gives no password, store the NO_PASSWORD marker instead of an empty hash, so that the
+        // etcd API can tell that root was added.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->
@@ -141,7 +143,11 @@ public record AccountChanges(
         submit(permit, password, change, call);
     }
 
-    /** Waits only for the keyspaces that the caller sees, and names no others. */
+    /**
+     * Wraps a call so that its response waits, up to a timeout, until the other groups have copied
+     * the change of users or roles. Only keyspaces that the caller may see are waited for, or
+     * reported as lagging.
+     */
     private StreamObserver<AccountsResponse> afterCopies(
             Permit permit, StreamObserver<AccountsResponse> call) {
         IntPredicate visible = permit.visibleKeyspaces();

@@ -104,7 +104,8 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // Revision 1 asks for all changes. The hub refuses a revision that is compacted.
+        // A watch from revision 1 asks for the keyspace's whole history, so it passes the next
+        // check. So does a watch from a compacted revision, which the watch hub refuses later.
         long from = request.getFromRevision();
         boolean isOfDeleted =
                 from > 1

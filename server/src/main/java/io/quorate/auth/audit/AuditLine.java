@@ -44,7 +44,10 @@ public final class AuditLine {
         return this;
     }
 
-    /** Adds what a request names, as {@link SubjectWriter#subjectOf} has encoded it. */
+    /**
+     * Adds the keyspace, keys or other objects that a request refers to, as encoded by {@link
+     * SubjectWriter#subjectOf}.
+     */
     AuditLine subject(String subject) {
         if (!subject.isEmpty()) fields.add(json -> json.writeRaw("," + subject));
         return this;

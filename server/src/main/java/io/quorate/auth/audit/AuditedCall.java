@@ -62,7 +62,10 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      */
     private int untracked;
 
-    /** What the call's request names; empty until a request is read. */
+    /**
+     * The keyspace, keys or other objects that the call's request refers to, as JSON fields; empty
+     * until a request is read.
+     */
     private String subject = "";
 
     private boolean hasLine;

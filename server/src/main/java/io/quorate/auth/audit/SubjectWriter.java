@@ -79,7 +79,8 @@ final class SubjectWriter {
     }
 
     /**
-     * What a request names, as JSON fields without braces. It holds nothing else of the request.
+     * Encodes the keyspace, keys or other objects that a request refers to, as JSON fields without
+     * the enclosing braces. Nothing else from the request is included.
      */
     static String subjectOf(Object request) {
         return AuditLine.encode(json -> new SubjectWriter(json).write(request));

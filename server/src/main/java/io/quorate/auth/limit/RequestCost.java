@@ -18,8 +18,9 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
         /** A keep-alive. It has a separate rate limit, so throttled users keep leases and locks. */
         RENEWAL,
         /**
-         * A lock's waiter asks again for the place that it has. That has a rate limit of its own,
-         * so waiting takes nothing from the user's requests or renewals.
+         * A repeated lock or campaign request from a client that is already in the queue. Such
+         * polls have a separate rate limit, so waiting for a lock does not use up the user's limits
+         * for requests or renewals.
          */
         LOCK_POLL,
         WATCH

@@ -18,7 +18,7 @@ public final class TokenBucket {
 
     private final double nanosPerToken;
 
-    /** A bucket that needs longer than this to refill has no token. */
+    /** The bucket counts as empty while the time until it is full again exceeds this value. */
     private final long emptyNanos;
 
     private final long refillNanosMax;

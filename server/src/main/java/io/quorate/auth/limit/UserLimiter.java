@@ -59,7 +59,10 @@ public final class UserLimiter {
         users.keySet().removeIf(user -> !Caller.isExternal(user) && !exists.test(user));
     }
 
-    /** Nothing deletes an external user, so the limiter forgets one that is idle. */
+    /**
+     * Drops the usage records of idle single sign-on users. Such users are never deleted, so their
+     * records would otherwise pile up.
+     */
     public void forgetIdleExternalUsers() {
         long since = nowNanos() - EXTERNAL_IDLE_NANOS;
         users.entrySet()

@@ -31,7 +31,10 @@ final class UserUsage {
     private long requestBytes;
     private long responseBytes;
 
-    /** Both budgets are node-wide, in bytes. {@code limits} sets this user's percentage. */
+    /**
+     * {@code requestBudget} and {@code responseBudget} are the whole node's memory budgets, in
+     * bytes. {@code limits} sets the percentage of each that this user may take.
+     */
     UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
         this.limits = limits;
         this.chargedNanos = nowNanos;

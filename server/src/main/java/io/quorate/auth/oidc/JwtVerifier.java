@@ -22,12 +22,18 @@ import java.util.Optional;
 /** Verifies a JSON Web Token as RFC 8725 advises, and finds its user and roles. Thread-safe. */
 public record JwtVerifier(OidcSettings settings, InstantSource clock) {
 
-    /** The name and the roles are in every log entry of the user. */
+    /**
+     * The limits on a user's name and roles are low, because both are copied into every log entry
+     * that the user writes.
+     */
     private static final int NAME_BYTES_MAX = 255;
 
     private static final int ROLES_MAX = 16;
 
-    /** How far the provider's clock may be ahead. An expiry has no such allowance. */
+    /**
+     * How far the identity provider's clock may be ahead of this node's. Applies to a token's
+     * not-before time, but not to its expiry.
+     */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
     public sealed interface Verdict {
@@ -38,7 +44,10 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
         /** The token is malformed, of another issuer, or not signed by the key that it names. */
         record Forged(String why) implements Verdict {}
 
-        /** The provider has signed the token, but it gives no access here and now. */
+        /**
+         * The token's signature is valid, but its claims give no access: for example, it has
+         * expired, is for another audience, or maps to no role.
+         */
         record Refused(String why) implements Verdict {}
 
         /** The token names a key that the provider may have added since the last fetch. */
@@ -55,7 +64,8 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
                 | IllegalArgumentException
                 | ClassCastException
                 | NullPointerException malformed) {
-            // The library throws the last three for some fields of a wrong type.
+            // The JWT library throws the three unchecked exceptions for some fields of a wrong
+            // type.
             return new Verdict.Forged("it is no signed JWT");
         }
     }
@@ -80,7 +90,10 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
                 : new Verdict.Forged("its signature is wrong");
     }
 
-    /** False also for a key of another curve, which must not hide the key that has signed. */
+    /**
+     * Whether this key signed the token. An unsuitable key, such as one on another elliptic curve,
+     * gives false instead of an exception, so that the caller goes on to try the other keys.
+     */
     private static boolean isSignedBy(SignedJWT token, AsymmetricJWK key) {
         try {
             var factory = new DefaultJWSVerifierFactory();
@@ -112,7 +125,7 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
             return new Verdict.Refused(
                     "its claim %s is no text of 1 to %d bytes"
                             .formatted(settings.userClaim(), NAME_BYTES_MAX));
-        // At some providers, users can enter any address.
+        // Reject an unverified email address: some providers let users enter any address.
         if (!String.valueOf(all.getOrDefault("email_verified", true)).equals("true") && usesEmail())
             return new Verdict.Refused("the email of " + name + " is not verified");
         List<String> roles =
@@ -129,7 +142,10 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
         return new Verdict.Valid(name, roles, claims.getExpirationTime().toInstant(), thumbprint);
     }
 
-    /** Entra ID only refers to the groups of a user who has more than 200 of them. */
+    /**
+     * A note for the error message that lists the claims that the provider left out of the token.
+     * If a user is in more than 200 groups, Entra ID sends a reference instead of the groups claim.
+     */
     private static String omittedClaims(Map<String, Object> claims) {
         return claims.get("_claim_names") instanceof Map<?, ?> omitted
                 ? "; the provider has left out the claims " + omitted.keySet()

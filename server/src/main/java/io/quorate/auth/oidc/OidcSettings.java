@@ -8,8 +8,10 @@ import java.util.Optional;
 /**
  * The identity provider that a member trusts.
  *
- * @param ca the CAs of the provider's certificate, in place of the JDK's
- * @param tokenFile a bearer token that the provider demands for its keys, as Kubernetes does
+ * @param ca a file of CA certificates that verify the provider's TLS certificate, used instead of
+ *     the JDK's trust store
+ * @param tokenFile a file with the bearer token to send when fetching the provider's public keys.
+ *     Kubernetes requires such a token
  */
 public record OidcSettings(
         URI issuer,
@@ -19,7 +21,9 @@ public record OidcSettings(
         Optional<Path> ca,
         Optional<Path> tokenFile) {
 
-    /** Whether nobody on the network can change what this URL serves. */
+    /**
+     * Whether a URL is safe from tampering on the network: HTTPS, or HTTP to a loopback address.
+     */
     public static boolean isSafe(URI url) {
         return url.getHost() != null
                 && ("https".equals(url.getScheme())

@@ -29,7 +29,7 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * The public keys of an identity provider, by their ids and thumbprints (RFC 7638). Immutable.
  *
- * @param ignored each further key of the provider, and why it cannot be used
+ * @param ignored the provider's unusable keys, each with the reason
  */
 public record ProviderKeys(Map<String, JWK> byThumbprint, List<String> ignored) {
 
@@ -38,7 +38,10 @@ public record ProviderKeys(Map<String, JWK> byThumbprint, List<String> ignored) 
     private static final int TIMEOUT_MILLIS = 3_000;
     private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
-    /** Fetches the keys by OpenID Connect Discovery. It blocks, and reads the settings' files. */
+    /**
+     * Fetches the keys by OpenID Connect Discovery. Blocks on the network, and on reading the CA
+     * file and token file that the settings name.
+     */
     public static ProviderKeys fetch(OidcSettings settings) throws IOException {
         try {
             DefaultResourceRetriever http = retriever(settings);
@@ -74,7 +77,8 @@ public record ProviderKeys(Map<String, JWK> byThumbprint, List<String> ignored) 
                     | IllegalStateException
                     | ClassCastException
                     | NullPointerException odd) {
-                // The library throws the last four for fields of a wrong type or value.
+                // The JOSE library throws the four unchecked exceptions for a JSON field of a wrong
+                // type or value.
                 ignored.add("key " + (i + 1) + ": " + odd.getMessage());
             }
         }

@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives a role to the tokens whose claim has a value, or is a list with it. A token's scopes are a
- * list in one text, with spaces between them (RFC 8693, section 4.2).
+ * Grants {@code role} to each token whose {@code claim} equals {@code value}, or is a list that
+ * contains {@code value}. The scope claim is one space-separated string, and is treated as a list
+ * (RFC 8693, section 4.2).
  *
- * @param claim a name, or the names of nested claims with dots between them
- * @param value with a final {@code *}, the beginning of the value
+ * @param claim a claim's name, or a dot-separated path to a nested claim
+ * @param value the value to match; a trailing {@code *} makes it a prefix match
  */
 public record RoleRule(String role, String claim, String value) {
 
-    /** The standard name of the claim with the scopes, and that of Entra ID. */
+    /** The names of the claim that lists a token's scopes: the standard one, and Entra ID's. */
     private static final List<String> SCOPE_CLAIMS = List.of("scope", "scp");
 
     boolean matches(Map<String, Object> claims) {
@@ -22,7 +23,10 @@ public record RoleRule(String role, String claim, String value) {
                         && isWanted(List.of(scopes.split(" ", -1))));
     }
 
-    /** A name may itself have dots, as in {@code kubernetes.io.namespace}. */
+    /**
+     * Whether the claim at a dot-separated path has the wanted value. Tries every way to split the
+     * path, because a claim's name may itself contain dots, as in {@code kubernetes.io.namespace}.
+     */
     private boolean has(Map<?, ?> claims, String path) {
         if (claims.containsKey(path) && isWanted(claims.get(path))) return true;
         for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {

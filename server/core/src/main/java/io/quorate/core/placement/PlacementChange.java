@@ -10,15 +10,19 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A change of placement, for group 1's log. One that comes late or twice has no effect. */
+/**
+ * A command in group 1's log that changes replica placement. A stale or duplicate command has no
+ * effect.
+ */
 public sealed interface PlacementChange {
 
     /**
      * Begins a move of a group's replica from one node to another.
      *
-     * @param after the number of the group's last move, on which this plan builds
+     * @param after the number of the group's last move when this command was planned. The command
+     *     has no effect if that number has changed since
      * @param from empty if the group only gains a replica
-     * @param to empty if it only loses one
+     * @param to empty if the group only loses a replica
      */
     record BeginMove(
             GroupId group,
@@ -30,11 +34,14 @@ public sealed interface PlacementChange {
 
     record CancelMove(GroupId group, long move) implements PlacementChange {}
 
-    /** Records how the group's log has ended a move, and retires the replica that it removed. */
+    /**
+     * Records a move's outcome, as decided in the moving group's own log. Retires the replica that
+     * the group removed: the old one if the move finished, or the new one if the move was undone.
+     */
     record EndMove(GroupId group, long move, boolean isFinished) implements PlacementChange {}
 
     /**
-     * Gives a group's votes to these replicas, and makes the others learners.
+     * Makes {@code voters} the group's voters, and its other replicas learners.
      *
      * @param after as in {@link BeginMove}
      */
@@ -42,8 +49,8 @@ public sealed interface PlacementChange {
             implements PlacementChange {}
 
     /**
-     * Calls off a switchover that waits for a lost replica. The open move, if any, goes on under
-     * the next number.
+     * Cancels a switchover (a change of the group's voters) that is stuck waiting for an
+     * unreachable replica. A move in progress continues, but gets the next move number.
      *
      * @param after as in {@link BeginMove}
      * @param voters the replicas that still vote in the group
@@ -54,16 +61,18 @@ public sealed interface PlacementChange {
     /**
      * Sets how many replicas a group should have.
      *
-     * @param members matters only if the group is on all members. They become its replicas
+     * @param members the cluster's members. Used only if the group is still replicated on all
+     *     members, which then become its explicit replica set
      */
     record SetCopies(GroupId group, int copies, SortedSet<NodeId> members)
             implements PlacementChange {}
 
     /**
-     * Alters a ring, so that these nodes become its replicas. Its quorums stay as they are meant to
-     * be.
+     * Makes {@code replicas} the replicas of a ring. The quorum settings (N, R and W) are kept:
+     * those of the pending alteration if there is one, or else the current ones.
      *
-     * @param version that of the ring on which this plan builds
+     * @param version the ring's version when this command was planned. The command has no effect if
+     *     the version has changed since
      */
     record MoveRing(GroupId group, long version, SortedSet<NodeId> replicas)
             implements PlacementChange {}
@@ -74,7 +83,10 @@ public sealed interface PlacementChange {
 
     record SetVoters(int voters) implements PlacementChange {}
 
-    /** Records that a partitioned keyspace is to be deleted. The leaders of its groups do that. */
+    /**
+     * Records that a partitioned keyspace is to be deleted. The leaders of the keyspace's groups
+     * then carry out the deletion.
+     */
     record DeletePartitions(int keyspace) implements PlacementChange {}
 
     /**
@@ -85,10 +97,11 @@ public sealed interface PlacementChange {
     record MarkLost(GroupId group, long after) implements PlacementChange {}
 
     /**
-     * Begins a lost group again, empty, with new replicas on these nodes.
+     * Recreates a group that has lost its data, as an empty group with new replicas on these nodes.
      *
      * @param after as in {@link BeginMove}
-     * @param revision the group's first revision, which is above all that it had before
+     * @param revision the group's first revision, which is higher than any revision that the group
+     *     had before
      */
     record Recreate(
             GroupId group, long after, List<NodeId> voters, List<NodeId> learners, long revision)

@@ -12,11 +12,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the directory keeps about placement beside the groups' replica sets.
+ * The cluster-wide placement state that the keyspace directory stores, in addition to each group's
+ * replica set.
  *
- * @param lastReplica the highest number that a replica was ever given
+ * @param lastReplica the highest replica number assigned so far
  * @param draining the members that are to give up their replicas, and get no new ones
- * @param isPaused whether the planner begins and cancels no moves
+ * @param isPaused whether the planner is paused, so that it neither begins nor cancels moves
  * @param voters how many voters the planner keeps in group 1; 0 leaves that to the operator
  * @param losses how often each group has lost its data. A deleted group stays listed, because other
  *     groups may still hold parts of its transactions
@@ -28,13 +29,16 @@ public record PlacementSettings(
         int voters,
         SortedMap<GroupId, Integer> losses) {
 
-    /** The settings of a cluster that has never asked for placement. */
+    /** The settings of a cluster that has never used replica placement. */
     public static final PlacementSettings NONE =
             new PlacementSettings(0, new TreeSet<>(), false, 0, new TreeMap<>());
 
     public static final int VOTERS_MAX = 9;
 
-    /** A site of at most so many members becomes primary with a vote in group 1 for each. */
+    /**
+     * When a site with at most this many members becomes primary, all its members become voters of
+     * group 1, unless the operator has set a number of voters.
+     */
     private static final int SMALL_SITE_MAX = 5;
 
     public PlacementSettings {
@@ -42,7 +46,7 @@ public record PlacementSettings(
         losses = Collections.unmodifiableSortedMap(new TreeMap<>(losses));
     }
 
-    /** These settings after so many more replica numbers were used up. */
+    /** A copy of these settings with {@code count} more replica numbers allocated. */
     public PlacementSettings withMoreReplicas(int count) {
         return new PlacementSettings(lastReplica + count, draining, isPaused, voters, losses);
     }

@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The move of one replica of a placed group. If it changes the number of replicas, one of the two
- * ids is absent.
+ * The move of one replica of a placed group. If the move only adds or only removes a replica,
+ * {@code old} or {@code added} is empty.
  *
  * @param old the replica that leaves
  * @param added the replica that joins
- * @param isCancelled whether the move was called off. It may finish all the same, because the
- *     group's own log decides
+ * @param isCancelled whether cancellation was requested. The move may still finish, because the
+ *     group's own log decides the outcome
  */
 public record ReplicaMove(
         Optional<NodeId> old, Optional<NodeId> added, Reason reason, boolean isCancelled) {
@@ -28,7 +28,10 @@ public record ReplicaMove(
         /** The group has more or fewer replicas than it should. */
         COPIES,
         DRAIN,
-        /** A standby site has too few replicas of the group, or has one of a ring. */
+        /**
+         * A standby site has too few replicas of a group, or holds a ring's replica, which belongs
+         * in the primary site.
+         */
         STANDBY,
         /** The move spreads the group over more zones or hosts. */
         SPREAD,

@@ -13,15 +13,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Where a placed group is meant to live. The group's own log says where it does.
+ * The desired placement of a placed group (a group that runs on only some members). The actual
+ * membership is in the group's own log, and may lag behind.
  *
  * @param copies how many replicas the group should have in each site
- * @param replicas their ids, with the one that is leaving and without the one that is joining. A
- *     group that is recorded as lost has none
- * @param learners those of them that have no vote, as in a standby site
- * @param switchovers the count that the group's membership has once it has these voters
- * @param moves how many moves and switchovers have begun. The open move has this number
- * @param move the open move; a group has at most one
+ * @param replicas the replica ids. During a move, this includes the leaving replica but not the
+ *     joining one. Empty if the group is recorded as lost
+ * @param learners the replicas that have no vote, such as those in a standby site
+ * @param switchovers the value that the switchover counter in the group's own membership will have
+ *     once the group has adopted this set's voters
+ * @param moves how many moves and switchovers have begun. This is also the number of the move in
+ *     progress
+ * @param move the move in progress; a group has at most one
  */
 public record ReplicaSet(
         int copies,
@@ -31,7 +34,10 @@ public record ReplicaSet(
         long moves,
         Optional<ReplicaMove> move) {
 
-    /** More voters make writes slower, and survive hardly more failures. */
+    /**
+     * The highest replication factor. More voters would slow writes down, and add little fault
+     * tolerance.
+     */
     public static final int COPIES_MAX = 7;
 
     public ReplicaSet {
@@ -39,7 +45,10 @@ public record ReplicaSet(
         learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
     }
 
-    /** A group that has not moved. Its replicas have the ids of their nodes. */
+    /**
+     * The replica set of a group whose replicas have never moved, so each replica's id is the id of
+     * its node.
+     */
     public static ReplicaSet of(int copies, Members members) {
         return new ReplicaSet(
                 copies,
@@ -56,7 +65,10 @@ public record ReplicaSet(
         return voters;
     }
 
-    /** The replicas that nodes must hold, with the one that is joining. */
+    /**
+     * All replicas that must exist on some node: {@code replicas}, plus the replica that a move is
+     * adding.
+     */
     public SortedSet<NodeId> holders() {
         var all = new TreeSet<>(replicas);
         move.flatMap(ReplicaMove::added).ifPresent(all::add);
@@ -73,26 +85,36 @@ public record ReplicaSet(
         return holders().stream().filter(replica -> replica.node().equals(node)).findAny();
     }
 
-    /** Whether a holder is to have no vote. A new replica has the role of the one it replaces. */
+    /**
+     * Whether a replica is meant to be a learner. A replica that a move is adding takes the role of
+     * the replica that it replaces. If it replaces none, it is a learner only in a standby site.
+     */
     public boolean isLearner(NodeId replica) {
-        return move.filter(its -> its.added().equals(Optional.of(replica)))
+        return move.filter(running -> running.added().equals(Optional.of(replica)))
                 .map(
-                        its ->
-                                its.old()
+                        running ->
+                                running.old()
                                         .map(learners::contains)
-                                        .orElse(its.reason() == ReplicaMove.Reason.STANDBY))
+                                        .orElse(running.reason() == ReplicaMove.Reason.STANDBY))
                 .orElse(learners.contains(replica));
     }
 
-    /** Whether a replica with this membership takes calls: it votes, or is a settled learner. */
+    /**
+     * Whether a replica may serve calls, given the group's actual membership. The replica must be a
+     * voter, or a member that this set lists as a permanent learner.
+     */
     public boolean isServedBy(NodeId replica, Members members) {
         return members.hasVote(replica)
                 || (learners.contains(replica) && members.find(replica).isPresent());
     }
 
-    /** Whether the open move only adds a learner. The group's log cannot make that final. */
+    /**
+     * Whether the move in progress only adds a learner. The group's own log never makes such a move
+     * irreversible: a leader that sees the move cancelled may remove the new learner at any later
+     * time.
+     */
     public boolean onlyAddsLearner() {
-        return move.filter(its -> its.old().isEmpty())
+        return move.filter(running -> running.old().isEmpty())
                 .flatMap(ReplicaMove::added)
                 .filter(this::isLearner)
                 .isPresent();
@@ -112,7 +134,7 @@ public record ReplicaSet(
                 copies, replicas, learners, switchovers, moves, move.map(ReplicaMove::cancelled));
     }
 
-    /** The set after the open move has finished. Its old replica is retired. */
+    /** The replica set after the move in progress has finished, without the move's old replica. */
     public ReplicaSet finish() {
         SortedSet<NodeId> next = holders();
         move.flatMap(ReplicaMove::old).ifPresent(next::remove);
@@ -121,17 +143,25 @@ public record ReplicaSet(
         return new ReplicaSet(copies, next, nextLearners, switchovers, moves, Optional.empty());
     }
 
-    /** The set after the open move was undone. Its new replica is retired. */
+    /**
+     * The replica set after the move in progress was rolled back, without the move's new replica.
+     */
     public ReplicaSet undo() {
         return new ReplicaSet(copies, replicas, learners, switchovers, moves, Optional.empty());
     }
 
-    /** Whether these are as many voters as the group has, or as it should have. */
+    /**
+     * Whether {@code next} is a large enough voter set: at least as large as the current voter set
+     * or the replication factor, whichever is smaller.
+     */
     public boolean areEnoughVoters(Set<NodeId> next) {
         return next.size() >= Math.min(copies, voters().size());
     }
 
-    /** The set in which these replicas vote, and the others learn. */
+    /**
+     * A copy of this set in which {@code voters} are the voters, and all other replicas are
+     * learners.
+     */
     public ReplicaSet withVoters(Set<NodeId> voters) {
         var others = new TreeSet<>(replicas);
         others.removeAll(voters);
@@ -139,8 +169,9 @@ public record ReplicaSet(
     }
 
     /**
-     * The set after a promotion in which only these nodes go on. All holders on them vote. Empty if
-     * they have none, so that the group is lost.
+     * The replica set after a site promotion that keeps only {@code nodes} in the cluster. All
+     * replicas on those nodes become voters. Empty if those nodes hold no replica, which means that
+     * the group is lost.
      */
     public Optional<ReplicaSet> promoted(Set<NodeId> nodes) {
         SortedSet<NodeId> left = holders();
@@ -156,7 +187,10 @@ public record ReplicaSet(
                         Optional.empty()));
     }
 
-    /** The membership with which the group begins an epoch, if a promotion leaves that set. */
+    /**
+     * The group's first membership in the new epoch after a site promotion. {@code left} is the
+     * replica set that survives the promotion, as returned by {@link #promoted}.
+     */
     public Members membersAfterPromotion(ReplicaSet left, long epoch) {
         SortedSet<NodeId> gone = holders();
         gone.removeAll(left.replicas);
@@ -190,7 +224,7 @@ public record ReplicaSet(
                 copies, new TreeSet<>(), new TreeSet<>(), 0, moves + 1, Optional.empty());
     }
 
-    /** The set of a lost group that begins again with these members. */
+    /** The replica set of a group that lost its data and is recreated with these members. */
     public ReplicaSet on(Members founders) {
         return new ReplicaSet(
                 copies, founders.ids(), founders.learners(), 0, moves + 1, Optional.empty());

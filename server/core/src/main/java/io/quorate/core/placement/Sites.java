@@ -32,10 +32,10 @@ public record Sites(
         long timeoutNanos,
         OptionalLong firstEpoch) {
 
-    /** The site of the nodes that name none. */
+    /** The site of the nodes that have no site configured. */
     public static final String DEFAULT = "default";
 
-    /** No member has named a site. */
+    /** The value while no member has a site configured. */
     public static final Sites NONE = new Sites(0, new TreeMap<>(), 0, OptionalLong.empty());
 
     public Sites {

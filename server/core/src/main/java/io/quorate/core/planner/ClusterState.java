@@ -13,10 +13,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The picture of the cluster from which a plan is made.
+ * A snapshot of the cluster's state, which is the planner's input.
  *
- * @param members those of group 1
- * @param nodes one for each member
+ * @param members the membership of group 1
+ * @param nodes the state of each member
  * @param groups the placed groups that have a leader
  * @param ringBytes the size of each ring's largest replica
  */
@@ -30,12 +30,13 @@ public record ClusterState(
     /**
      * A placed group, as its leader's node has reported it.
      *
-     * @param bytes its store's size
-     * @param voters the nodes that vote in it. They lag behind its replica set
+     * @param bytes the size of the group's store
+     * @param voters the nodes that currently vote in the group. This may lag behind the voters that
+     *     the group's {@code ReplicaSet} prescribes
      */
     public record Group(NodeId leader, long bytes, SortedSet<NodeId> voters) {}
 
-    /** A node that is no member is dead. */
+    /** A node's health. A node that is not a member counts as dead. */
     NodeState.Health health(NodeId node) {
         NodeState state = nodes.get(node);
         return state == null ? NodeState.Health.DEAD : state.health();
@@ -49,7 +50,10 @@ public record ClusterState(
         return directory.placement().draining().contains(node);
     }
 
-    /** Whether a third of the members is silent. That looks more like a fault of the network. */
+    /**
+     * Whether at least a third of the members are unresponsive, which suggests a network fault
+     * rather than failed nodes.
+     */
     boolean hasOutage() {
         return 3 * nodes.values().stream().filter(node -> !node.isUp()).count() >= nodes.size();
     }
@@ -59,7 +63,7 @@ public record ClusterState(
         return reported == null ? ringBytes.getOrDefault(group, 0L) : reported.bytes();
     }
 
-    /** The zones and hosts of these nodes. Nodes that are no members do not count. */
+    /** Counts the distinct zones and hosts of these nodes, ignoring nodes that are not members. */
     public FailureDomains domains(Collection<NodeId> holders) {
         List<String> zones = new ArrayList<>();
         List<String> hosts = new ArrayList<>();
@@ -72,14 +76,18 @@ public record ClusterState(
         return new FailureDomains(zones.size(), hosts.size());
     }
 
-    /** The zones and hosts of these nodes and one more. */
+    /** Counts the distinct zones and hosts of {@code holders} together with {@code added}. */
     FailureDomains domains(Collection<NodeId> holders, NodeId added) {
         List<NodeId> all = new ArrayList<>(holders);
         all.add(added);
         return domains(all);
     }
 
-    /** Orders some nodes so that the last is the one whose replica or vote they miss least. */
+    /**
+     * Orders nodes so that the best one to remove from {@code among}, as a replica or voter, comes
+     * last. It prefers to remove the least healthy node, then a draining node, and then the node
+     * whose removal leaves the most zones and hosts.
+     */
     Comparator<NodeId> byRemovalOrder(Collection<NodeId> among) {
         return Comparator.comparing(this::health)
                 .thenComparing(this::isDraining)

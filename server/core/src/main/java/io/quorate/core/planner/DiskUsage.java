@@ -10,14 +10,17 @@ public record DiskUsage(long usedBytes, long freeBytes) {
     /** A disk about which nothing is known. It has room for everything. */
     public static final DiskUsage UNKNOWN = new DiskUsage(0, 1L << 52);
 
-    /** A copy counts for the rules on disks only from this fraction of the free space on. */
+    /**
+     * The disk usage thresholds ignore a replica that is smaller than the disk's free space divided
+     * by this number.
+     */
     private static final int NEGLIGIBLE_DIVISOR = 1_000;
 
     public boolean isFull() {
         return freeBytes == 0;
     }
 
-    /** How full the disk is, rounded down. */
+    /** The disk usage in percent, rounded down. */
     public int percent() {
         return percentWith(0);
     }
@@ -27,7 +30,10 @@ public record DiskUsage(long usedBytes, long freeBytes) {
         return total == 0 ? 100 : (int) (100 * ((double) usedBytes + moreBytes) / total);
     }
 
-    /** Whether so many bytes make no difference, as on a disk that other programs have filled. */
+    /**
+     * Whether this many bytes are too few to matter, compared with the free space. This lets a disk
+     * that other programs have mostly filled still hold small replicas.
+     */
     boolean isNegligible(long bytes) {
         return bytes < freeBytes / NEGLIGIBLE_DIVISOR;
     }

@@ -1,16 +1,17 @@
 package io.quorate.core.planner;
 
 /**
- * Over how many zones and hosts the replicas of a group lie. More zones count before more hosts.
+ * The number of distinct zones and hosts that a group's replicas span. Ordered by zones first, and
+ * then by hosts.
  */
 public record FailureDomains(int zones, int hosts) implements Comparable<FailureDomains> {
 
-    /** Whether these are at least as many zones as the others, and at least as many hosts. */
+    /** Whether this has at least as many zones as {@code other}, and at least as many hosts. */
     public boolean covers(FailureDomains other) {
         return zones >= other.zones && hosts >= other.hosts;
     }
 
-    /** The most zones and hosts that one more replica can give. */
+    /** The best case after adding one replica: one more zone and one more host. */
     FailureDomains plusOne() {
         return new FailureDomains(zones + 1, hosts + 1);
     }

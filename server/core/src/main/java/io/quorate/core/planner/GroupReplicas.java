@@ -23,8 +23,10 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Plans what must end before the group's next move: the cancellation of a switchover or a move
-     * that cannot finish, or a switchover. Returns whether the group is free for a new move.
+     * Plans the work that must precede the group's next move. That is either cancelling a
+     * switchover or move that cannot finish, or starting a switchover, which moves the group's
+     * votes to the primary site. Returns true if there is no such work and no move is running, so a
+     * new move may begin.
      */
     boolean finishOpenWork() {
         SortedSet<NodeId> voting = voting();
@@ -50,7 +52,10 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
                 && nodes.stream().allMatch(plan.cluster::isUp);
     }
 
-    /** The replicas that vote in a group, by its leader's report; none if it has no leader. */
+    /**
+     * The replicas that currently vote, as reported by the group's leader; empty if the group has
+     * no leader.
+     */
     private SortedSet<NodeId> voting() {
         ClusterState.Group reported = plan.cluster.groups().get(group);
         var voting = new TreeSet<>(set.replicas());
@@ -59,8 +64,8 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Whether a lost replica in this site is yet to get its vote. The group waits for it to catch
-     * up, and so can end no move, nor cancel one.
+     * Whether a replica in this site is due to become a voter, but its node has been down too long.
+     * While the group waits for that replica to catch up, it can neither finish nor cancel a move.
      */
     private boolean waitsForLostVoter(SortedSet<NodeId> voting) {
         SortedSet<NodeId> awaited = set.voters();
@@ -74,7 +79,10 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
                 .anyMatch(node -> plan.site.has(node) && plan.isStalled(node));
     }
 
-    /** Whether a move cannot finish, or keeps the group from a repair that is more urgent. */
+    /**
+     * Whether to cancel a move, because it cannot finish, or because it blocks the more urgent
+     * replacement of a dead replica.
+     */
     private boolean mustCancel(ReplicaMove move) {
         if (move.isCancelled() || move.added().isEmpty() || plan.isPaused()) return false;
         NodeId target = move.added().get().node();
@@ -102,7 +110,8 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
         if (plan.isPaused()) return Optional.of(SitePlan.PAUSED);
         if (!cluster.groups().containsKey(group))
             return Optional.of("the group has no leader, or is divided: see 'kvctl digest'");
-        // If the switchover is called off, the group needs this vote again.
+        // Do not remove a surplus replica that still votes while a switchover is demoting it. If
+        // the switchover is cancelled, the group needs that replica's vote.
         if (move.reason() == Reason.COPIES
                 && move.from()
                         .flatMap(set::replicaOn)
@@ -114,7 +123,7 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
             return isOfMember && cluster.hasOutage()
                     ? Optional.of("a third of the members is down")
                     : Optional.empty();
-        // A group with a silent replica does not give up one that works.
+        // Do not move a working replica while another replica of the group is down.
         if (move.from().filter(cluster::isUp).isEmpty()) return Optional.empty();
         return move.staying().stream()
                 .filter(node -> !cluster.isUp(node))

@@ -10,13 +10,16 @@ import java.util.Optional;
 /**
  * The nodes for a new placed group: voters in the primary site, and learners in the others.
  *
- * @param whyTooFew present if the primary site cannot take all copies. A standby site that cannot
- *     gets the rest later
+ * @param whyTooFew an error message, present if the primary site has too few eligible nodes for all
+ *     replicas. A shortage in a standby site is not an error: its missing replicas are added later
  */
 public record InitialReplicas(
         List<NodeId> voters, List<NodeId> learners, Optional<String> whyTooFew) {
 
-    /** {@code reserved} names a node once for each replica that is not in the directory yet. */
+    /**
+     * Chooses the nodes for a new group. {@code reserved} accounts for replicas that are already
+     * planned but not yet in the directory: it lists a node once for each such replica.
+     */
     public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
         List<NodeId> voters = new ArrayList<>();
         List<NodeId> learners = new ArrayList<>();

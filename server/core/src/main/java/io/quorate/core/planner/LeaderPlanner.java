@@ -16,15 +16,21 @@ import java.util.function.ToIntFunction;
 /** Evens out how many placed groups each node leads. */
 public final class LeaderPlanner {
 
-    /** Each transfer pauses a group's writes for a moment, so a plan has few. */
+    /**
+     * The most leadership transfers per plan. It is low because each transfer briefly pauses a
+     * group's writes.
+     */
     private static final int TRANSFERS_MAX = 4;
 
-    /** The leader of a group, on one node, should hand over to the replica on another. */
+    /** A planned transfer of a group's leadership from node {@code from} to node {@code to}. */
     public record Transfer(GroupId group, NodeId from, NodeId to) {}
 
     private LeaderPlanner() {}
 
-    /** Transfers from nodes that lead at least two groups more than the receiver. */
+    /**
+     * Plans leadership transfers, each from a node that leads at least two more groups than the
+     * receiving node.
+     */
     public static List<Transfer> plan(ClusterState cluster) {
         List<Transfer> transfers = new ArrayList<>();
         if (cluster.directory().placement().isPaused()) return transfers;

@@ -6,9 +6,15 @@ import io.quorate.core.placement.ReplicaMove;
 
 import java.util.List;
 
-/** The moves to begin or to call off now, and what keeps the others from beginning. */
+/**
+ * The planner's result: the placement changes to propose now, such as beginning or cancelling a
+ * move, and the reasons why other needed moves cannot begin.
+ */
 public record MovePlan(List<PlacementChange> changes, List<Obstacle> obstacles) {
 
-    /** A group needs a move for some reason, and cannot have it now. {@code why} is for people. */
+    /**
+     * A move that a group needs but that cannot begin now. {@code reason} is why the move is
+     * needed, and {@code why} is a human-readable account of what blocks it.
+     */
     public record Obstacle(GroupId group, ReplicaMove.Reason reason, String why) {}
 }

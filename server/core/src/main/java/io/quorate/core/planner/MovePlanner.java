@@ -15,10 +15,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Plans the moves of replicas. Its rules have the order of {@link Reason}. Each move improves one
- * rule and harms no earlier one, so the planner comes to rest. No move lowers the number of a
- * group's zones or hosts, unless the group has too many replicas. Each site is planned by itself,
- * the primary one first.
+ * Plans the moves of replicas. The placement goals are prioritized in the order of {@link Reason}.
+ * Each move improves one goal without harming a goal of higher priority, so the planner converges.
+ * No move lowers the number of a group's zones or hosts, unless the group has too many replicas.
+ * Each site is planned separately, the primary site first.
  *
  * <p>This class finds the moves that groups and rings must make. {@link ReplicaBalancer} then adds
  * those that only improve the placement.
@@ -66,7 +66,10 @@ public final class MovePlanner {
         if (!plan.isPaused()) balancer.run();
     }
 
-    /** The move for too many replicas, a dead one, too few, or a draining node, in this order. */
+    /**
+     * The move that a group or ring needs most, if any. In order of priority: remove a surplus
+     * replica, replace a dead one, add a missing one, or move one off a draining node.
+     */
     private Optional<WantedMove> requiredMove(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();
         int surplus = replicas.surplus();
@@ -90,8 +93,9 @@ public final class MovePlanner {
     }
 
     /**
-     * The node whose replica a group misses least. Learners go first. Among equals the leader
-     * stays, because in a diverged group it has the state that the operator has chosen.
+     * Chooses the node whose replica to remove from a group that has too many. Learners are removed
+     * first. In a tie the leader is kept, because if the group's replicas have diverged, the leader
+     * has the state that the operator chose to keep.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

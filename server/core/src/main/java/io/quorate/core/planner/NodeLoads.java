@@ -16,16 +16,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What the nodes will hold when all moves have finished, and so which can take another replica. */
+/**
+ * Projects each node's replica count and disk usage to the time when all moves have finished. The
+ * planner uses this to decide which nodes can take another replica.
+ */
 public final class NodeLoads {
 
-    /** How many moves may have one node as their source or target. */
+    /** The most concurrent moves in which one node may be the source or the destination. */
     static final int MOVES_MAX = 2;
 
-    /** A node takes a replica only if its disk then stays below this. */
+    /**
+     * A node gets a new replica only if its disk usage, with that replica, stays below this
+     * percentage.
+     */
     static final int TARGET_PERCENT_MAX = 70;
 
-    /** A node whose disk is this full gives up replicas. */
+    /** At this disk usage, in percent, the planner starts to move replicas off a node. */
     static final int RELIEF_PERCENT = 85;
 
     private static final class Load {
@@ -42,7 +48,10 @@ public final class NodeLoads {
     private final SortedMap<GroupId, Ring> rings;
     private final Map<NodeId, Load> loads = new LinkedHashMap<>();
 
-    /** The stores that every node holds: group 1, the rings, and the groups on all members. */
+    /**
+     * The number of stores that every node holds: one for group 1, one for each ring, and one for
+     * each group that is replicated on all members.
+     */
     private final int commonStores;
 
     public NodeLoads(ClusterState cluster) {
@@ -68,7 +77,9 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A move that waits for a node must not hold up the repair of that node's other replicas.
+        // A ring's move stalls while one of the ring's nodes is down or removed. Do not count a
+        // stalled move toward MOVES_MAX, or it could block the repair of that node's other
+        // replicas.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);
@@ -76,7 +87,10 @@ public final class NodeLoads {
         }
     }
 
-    /** A member of another site counts as up, since this site's state lacks its health. */
+    /**
+     * Whether a node is down, or is no longer a member. A member in another site counts as up,
+     * because this site's view of the cluster does not include its health.
+     */
     private boolean isDownOrRemoved(NodeId node) {
         return cluster.nodes().containsKey(node)
                 ? !cluster.isUp(node)
@@ -98,7 +112,7 @@ public final class NodeLoads {
         return loads.computeIfAbsent(node, _ -> new Load());
     }
 
-    /** Counts a move. */
+    /** Updates the projected loads of a move's source and destination nodes. */
     void add(GroupId group, Optional<NodeId> from, Optional<NodeId> to) {
         to.ifPresent(node -> addTransfer(group, node));
         if (rings.containsKey(group)) {
@@ -131,7 +145,7 @@ public final class NodeLoads {
                 && !disk.isNegligible(cluster.bytes(group));
     }
 
-    /** Why a node cannot take a replica of a placed group of this size; empty if it can. */
+    /** Why a node cannot take a placed group's replica of {@code bytes} bytes; empty if it can. */
     public Optional<String> whyNot(NodeId node, long bytes) {
         Optional<String> why = whyNoRing(node, bytes);
         if (why.isPresent()) return why;
@@ -147,7 +161,10 @@ public final class NodeLoads {
                 : whyNot(node, cluster.bytes(group));
     }
 
-    /** The same for a ring, of which every node has a store already. */
+    /**
+     * Why a node cannot take a ring's replica of {@code bytes} bytes; empty if it can. The node's
+     * limit on stores is not checked, because every node already has a store for each ring.
+     */
     public Optional<String> whyNoRing(NodeId node, long bytes) {
         NodeState state = cluster.nodes().get(node);
         if (state == null) return Optional.of(node + " is not a member");
@@ -161,8 +178,10 @@ public final class NodeLoads {
     }
 
     /**
-     * The nodes that can take another replica of a group, the best first: the widest spread, and
-     * then the fewest replicas. Among equals, each group begins at another node.
+     * The nodes that can take another replica of a group, best first. Prefers the nodes that spread
+     * the group over the most zones and hosts, and then those with the fewest replicas. Ties are
+     * broken by rotating the node list by the group's id, so that different groups prefer different
+     * nodes.
      *
      * @param staying the nodes that keep their replicas
      * @param leaving the node that gives its replica up, if any
@@ -183,7 +202,10 @@ public final class NodeLoads {
         return targets;
     }
 
-    /** The nodes that join the holders of a group up to its copies; fewer if too few can. */
+    /**
+     * Chooses the nodes to add to {@code holders}, so that the group has {@code copies} replicas.
+     * Returns fewer nodes if too few can take a replica.
+     */
     List<NodeId> newcomers(GroupId group, Collection<NodeId> holders, int copies) {
         List<NodeId> nodes = new ArrayList<>(holders);
         for (int i = holders.size(); i < copies; i++)
@@ -191,12 +213,15 @@ public final class NodeLoads {
         return nodes.subList(holders.size(), nodes.size());
     }
 
-    /** Counts the replicas of a placed group. */
+    /** Adds one replica of a placed group to the load of each of these nodes. */
     void reserve(Collection<NodeId> nodes) {
         for (NodeId node : nodes) of(node).replicas++;
     }
 
-    /** Why nodes cannot take a replica of a group: the first few reasons. */
+    /**
+     * A message that explains why no further node can take a replica of a group. It lists the
+     * reasons of at most three nodes.
+     */
     String whyNone(Collection<NodeId> holders, GroupId group) {
         List<String> reasons = new ArrayList<>();
         for (NodeId node : cluster.nodes().keySet()) {

@@ -5,10 +5,10 @@ import io.quorate.core.NodeId;
 /**
  * What the planner knows of one member.
  *
- * @param site empty if it is not known
- * @param zone empty if it has none
- * @param host the machine that it runs on
- * @param capacity how many groups and rings it can hold, with group 1
+ * @param site the member's site (data center); empty if unknown
+ * @param zone the member's zone; empty if it has none
+ * @param host the machine that the member runs on
+ * @param capacity how many groups and rings the member can hold, including group 1
  */
 public record NodeState(
         NodeId id,
@@ -21,11 +21,13 @@ public record NodeState(
 
     public enum Health {
         UP,
-        /** The node is silent, and may be restarting. It gets no new replica. */
+        /** The node is not responding, and may be restarting. It gets no new replica. */
         DOWN,
-        /** The node has been silent for so long that a move to it is called off. */
+        /** The node has been unresponsive for so long that moves to it are cancelled. */
         STALLED,
-        /** The node has been silent for so long that its replicas are made again elsewhere. */
+        /**
+         * The node has been unresponsive for so long that its replicas are rebuilt on other nodes.
+         */
         DEAD
     }
 

@@ -33,7 +33,10 @@ final class ReplicaBalancer {
         this.loads = plan.loads;
     }
 
-    /** Adds a healthy group that has no move, and needs none. */
+    /**
+     * Makes a group a candidate for balancing. The group must be healthy, with no move running or
+     * required.
+     */
     void offer(GroupReplicas group) {
         movable.put(group.group(), group);
     }
@@ -87,11 +90,15 @@ final class ReplicaBalancer {
         plan.moveToBest(new WantedMove(movable.remove(group), reason, Optional.of(from)));
     }
 
-    /** Fills the nodes with the fewest replicas from those that have at least two more. */
+    /**
+     * Moves replicas to the nodes that have the fewest, from nodes that have at least two replicas
+     * more.
+     */
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // A source that could give to an emptier node waits for it. Otherwise replicas move twice.
+        // The source nodes that are reserved for an emptier destination that is busy now. If they
+        // gave their replicas to a fuller destination instead, replicas would have to move twice.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
@@ -102,7 +109,7 @@ final class ReplicaBalancer {
         }
     }
 
-    /** The replicas whose move to a node would even out the counts. */
+    /** The possible moves to node {@code to} that would even out the nodes' replica counts. */
     private List<WantedMove> offersTo(NodeId to, Set<NodeId> promised) {
         List<WantedMove> offers = new ArrayList<>();
         int least = loads.replicas(to) + 2;
@@ -122,7 +129,10 @@ final class ReplicaBalancer {
         return offers;
     }
 
-    /** Moves the smallest replica of the fullest node. Returns false if there is none now. */
+    /**
+     * Begins the best of the offered moves: the smallest replica from the source node that has the
+     * most replicas. Returns false if no such move can begin now.
+     */
     private boolean takeBest(List<WantedMove> offers, NodeId to) {
         ToIntFunction<WantedMove> ofSource = offer -> loads.replicas(offer.from().orElseThrow());
         int most = offers.stream().mapToInt(ofSource).max().orElse(0);

@@ -15,13 +15,13 @@ sealed interface Replicas permits GroupReplicas, RingReplicas {
 
     List<NodeId> nodes();
 
-    /** How many replicas there are too many; negative if some are missing. */
+    /** The number of replicas above the wanted count; negative if some are missing. */
     int surplus();
 
     /** The nodes whose replicas have no vote. */
     SortedSet<NodeId> learners();
 
-    /** Why a move cannot begin now, wherever it goes; empty if it can. */
+    /** Why a move cannot begin now, whatever its destination; empty if it can begin. */
     Optional<String> whyWait(WantedMove move);
 
     /** The command that begins a move. {@code to} is empty if a replica is only removed. */

@@ -7,11 +7,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A ring's running change, seen as a move of replicas.
+ * A ring's reconfiguration in progress, described as a move of replicas between nodes.
  *
- * @param sources the nodes that have the ring's rows
- * @param leaving those of them that give their rows up
- * @param joining the nodes that are to get the rows
+ * @param sources the nodes that hold the ring's data
+ * @param leaving the source nodes that will give up their replicas
+ * @param joining the nodes that will receive a copy of the data
  */
 public record RingMove(
         SortedSet<NodeId> sources, SortedSet<NodeId> leaving, SortedSet<NodeId> joining) {

@@ -14,19 +14,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rules for moving the replicas of one ring. A ring can have only {@link Dot#SEATS_MAX}
- * replicas in its whole life, and each move uses one up. During a move, a call with its own R or W
- * may also miss a write. So a ring moves only for a repair, a drain or a switchover, and never for
- * balance.
+ * The rules for moving the replicas of one ring (quorum keyspace). Moves are costly. A ring can
+ * have only {@link Dot#SEATS_MAX} replicas over its whole lifetime, and each move uses up one of
+ * them. Also, during a move, a request that overrides the R or W quorum may miss a write. So the
+ * planner moves a ring's replicas only for a repair, a drain or a site switchover, and never to
+ * balance load.
  */
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
     /**
-     * Plans what comes before the ring's next move: adding missing replicas, or cancelling a move
-     * that cannot finish. Returns whether the ring is free for a new move.
+     * Plans the work that must precede the ring's next move: adding missing replicas, or cancelling
+     * a move that cannot finish. Returns true if there is no such work and no change is running, so
+     * a new move may begin.
      */
     boolean finishOpenWork() {
-        // A restored ring first takes voters by itself.
+        // A ring restored from a backup has no replicas yet. It gets its first ones on the voters
+        // of group 1, without the planner.
         if (ring.holders().isEmpty()) return false;
         var left = new TreeSet<>(ring.replicas());
         left.addAll(ring.goal().replicas());
@@ -44,7 +47,10 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
         return false;
     }
 
-    /** The move of a replica that a switchover has left in another site, if there is one. */
+    /**
+     * A move that brings one of the ring's replicas into the primary site, if a site switchover has
+     * left any in another site.
+     */
     Optional<WantedMove> moveIntoSite() {
         return ring.replicas().stream()
                 .filter(node -> !plan.site.has(node))
@@ -52,7 +58,10 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
                 .map(node -> new WantedMove(this, Reason.STANDBY, Optional.of(node)));
     }
 
-    /** Gives the ring the replicas that it lacks. That takes none away, so it waits for nothing. */
+    /**
+     * Adds the ring's missing replicas to those in {@code left}. This removes no replica, so it
+     * need not wait for other moves, for nodes that are down, or for a pause to end.
+     */
     private void fill(SortedSet<NodeId> left) {
         NodeLoads loads = plan.loads;
         List<NodeId> added = loads.newcomers(group, left, ring.goal().settings().copies());
@@ -72,8 +81,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Whether a move that the planner began waits for a target that is gone. The move can be
-     * cancelled only while all old replicas are still there.
+     * Whether to cancel the ring's running move: the planner began it, and a destination node has
+     * been down too long, is draining, or has a full disk. A move can be cancelled only while all
+     * old replicas still exist.
      */
     private boolean mustCancel() {
         var move = RingMove.of(ring);
@@ -89,8 +99,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Names a replica that is down. A move needs all replicas, and giving one up may lose writes,
-     * so the operator decides that.
+     * If a replica is down, a message that names it as the reason why the ring cannot move. A move
+     * needs all replicas. Abandoning a replica may lose writes, so that decision is left to the
+     * operator.
      */
     private Optional<String> whyStuck(List<NodeId> holders) {
         return holders.stream()
@@ -104,7 +115,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     private Optional<String> whyNoMove() {
-        // The last replicas that the ring may have are kept for the replacement of removed members.
+        // A ring can have only SEATS_MAX replicas over its lifetime. Reserve the last few of these
+        // slots for replacing members that are removed from the cluster.
         return ring.seats().size() >= Dot.SEATS_MAX - ring.settings().copies()
                 ? Optional.of(
                         "it has had nearly "
@@ -130,7 +142,7 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
 
     @Override
     public Optional<String> whyWait(WantedMove move) {
-        // A pause holds up no part of a switchover.
+        // Moves that are part of a site switchover go ahead even while placement is paused.
         return plan.isPaused() && move.reason() != Reason.STANDBY
                 ? Optional.of(SitePlan.PAUSED)
                 : whyNoMove();

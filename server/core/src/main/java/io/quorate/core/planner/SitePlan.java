@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The plan for one site while it is being made, and the choice of each move's target. */
+/** Builds the plan for one site, and chooses the destination node of each move. */
 final class SitePlan {
 
     static final String PAUSED = "placement is paused";
@@ -80,8 +80,8 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // A repair takes any target with the most zones and hosts. Other moves wait for the
-            // best one.
+            // A repair takes any non-busy target that gives the most zones and hosts. Any other
+            // move also needs the target with the fewest replicas, and waits if that is busy.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =

@@ -14,20 +14,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One site's part of the cluster. A placed group has its copies in each site, and votes in the
- * primary one: the site with the most voters of group 1.
+ * The part of the cluster that is in one site (data center). A placed group has replicas in every
+ * site, but its voters are in the primary site, which is the site with the most voters of group 1.
  *
  * @param cluster the cluster with only this site's nodes
  * @param elsewhere the members in other sites
  */
 public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boolean isPrimary) {
 
-    /** The sites, the primary one first. It also gets the members whose site is not known. */
+    /**
+     * Splits the cluster into its sites, the primary site first. Members whose site is unknown are
+     * assigned to the primary site.
+     */
     public static List<SiteState> of(ClusterState all) {
         return of(all, all.members().voters());
     }
 
-    /** The sites as they are if these members vote in group 1. */
+    /**
+     * Splits the cluster into its sites, choosing the primary site as if {@code voters} were the
+     * voters of group 1.
+     */
     static List<SiteState> of(ClusterState all, Set<NodeId> voters) {
         SortedMap<String, Integer> votes = new TreeMap<>();
         for (NodeState node : all.nodes().values()) {
@@ -53,20 +59,26 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
                 isPrimary);
     }
 
-    /** Whether a node counts for this site. One that is no member counts for the primary site. */
+    /**
+     * Whether a node belongs to this site. A node that is not a cluster member is treated as
+     * belonging to the primary site.
+     */
     public boolean has(NodeId node) {
         return isPrimary ? !elsewhere.contains(node) : cluster.nodes().containsKey(node);
     }
 
-    /** How many replicas a group should have here. A small standby site has one on each member. */
+    /**
+     * How many replicas a group should have in this site, given its replication factor {@code
+     * ofGroup}. A standby site with fewer members than that gets one replica per member.
+     */
     public int copies(int ofGroup) {
         return isPrimary ? ofGroup : Math.min(ofGroup, cluster.nodes().size());
     }
 
     /**
-     * The voters that a group should get now, because some of its replicas here lack a vote, or
-     * some elsewhere have one. Empty if the group would have fewer voters than it has and should
-     * have.
+     * A new voter set that moves the group's votes into this site, by promoting learners here and
+     * demoting voters in other sites. Empty if nothing would change, or if the new set would be
+     * smaller than both the current voter set and the group's replication factor.
      */
     Optional<SortedSet<NodeId>> nextVoters(ReplicaSet set) {
         SortedSet<NodeId> voters = set.voters();

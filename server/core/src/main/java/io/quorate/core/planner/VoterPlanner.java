@@ -13,15 +13,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Chooses the voters of group 1. A draining voter gives its vote to a learner of the primary site.
- * If the operator has set a number of voters, so does a dead one, and the planner keeps that
- * number. It never removes a member, because that cannot be undone.
+ * Chooses the voters of group 1. A draining voter is replaced by a learner from the primary site.
+ * If the operator has configured a number of voters, the planner maintains that number, and also
+ * replaces dead voters. The planner never removes a member from the cluster, because that cannot be
+ * undone.
  */
 public final class VoterPlanner {
 
     private VoterPlanner() {}
 
-    /** The next set of voters, which differs by one node or one exchange; empty for no change. */
+    /** The next set of voters, with one node added, removed or replaced; empty for no change. */
     public static Optional<SortedSet<NodeId>> plan(ClusterState all) {
         Members members = all.members();
         ClusterState cluster = SiteState.of(all, members.nextVoters()).getFirst().cluster();
