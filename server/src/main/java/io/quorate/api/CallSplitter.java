@@ -11,14 +11,17 @@ import java.util.Optional;
 public interface CallSplitter {
 
     /**
-     * The route of a call with one request; empty if the call's group serves it. Throws a gRPC
-     * error if the call cannot be split.
+     * Plans how to split a single-request call among partitions; empty if {@code group} can serve
+     * the call alone. Throws a gRPC error if the call spans partitions but cannot be split.
      *
      * @param router routes the parts
      */
     <Q, A> Optional<CallRoute.Split<Q, A>> split(
             Router router, GroupId group, MethodDescriptor<Q, A> method, Q request);
 
-    /** Why a group cannot take this request of a stream; empty if it can. */
+    /**
+     * The error for a stream's request that has keys outside this group's partition; empty if the
+     * group can serve the request.
+     */
     Optional<StatusRuntimeException> whyNotIn(GroupId group, Object request);
 }

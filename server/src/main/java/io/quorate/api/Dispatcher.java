@@ -100,7 +100,10 @@ public record Dispatcher(
         router.stop();
     }
 
-    /** One call on its way through the steps. A step that refuses the call ends all later ones. */
+    /**
+     * The state of one call as it passes through the dispatcher's steps. Once a step refuses the
+     * call, the remaining steps are skipped.
+     */
     private final class Dispatch<Q, A> extends ServerCall.Listener<Q>
             implements AccessControl.OpenStream {
 
@@ -145,7 +148,8 @@ public record Dispatcher(
         }
 
         /**
-         * Runs the steps of a new call. They refuse a forbidden method before a request is read.
+         * Runs the steps for a newly opened call. A caller who may not use the method is refused
+         * before any request is read.
          */
         Dispatch<Q, A> open() {
             steps.run(
@@ -180,7 +184,10 @@ public record Dispatcher(
             authorizer.authenticate(headers, this::refuse, steps::resume);
         }
 
-        /** Finds the keyspace that a header or the user's home selects, and so the call's group. */
+        /**
+         * Resolves the keyspace named by the call's header, or else the user's home (default)
+         * keyspace. That keyspace determines the call's group.
+         */
         private void selectKeyspace() {
             if (!selection.isPossible()) return;
             steps.pause();
@@ -254,7 +261,10 @@ public record Dispatcher(
             return authorizer.authorize(request, spec.permissions());
         }
 
-        /** {@code isCurrent} tells whether the verdict rests on the newest permissions. */
+        /**
+         * Refuses the call unless the authorization verdict allows it. {@code isCurrent} tells
+         * whether the verdict is based on up-to-date permissions.
+         */
         private void enforce(Verdict verdict, boolean isCurrent) {
             switch (verdict) {
                 case Verdict.Allowed() -> {}
@@ -267,7 +277,10 @@ public record Dispatcher(
             }
         }
 
-        /** Waits until this node knows the newest users and keyspaces, or has failed to. */
+        /**
+         * Pauses the call while this node catches up on users and keyspaces from group 1's leader.
+         * Then runs {@code then}, whether or not the catch-up succeeded.
+         */
         private void catchUp(int heldBytes, Runnable then) {
             steps.pause();
             steps.insert(then);
@@ -296,7 +309,8 @@ public record Dispatcher(
         }
 
         /**
-         * Takes the time that a batch has waited here off its timeouts, also if it is forwarded.
+         * Subtracts the time that a pipeline batch has waited on this node from the batch's write
+         * timeouts. This also applies to a batch that will be forwarded.
          */
         @SuppressWarnings("unchecked") // The batch keeps its type.
         private Q withTimeLeft(Q request, long arrivedNanos) {
@@ -333,7 +347,10 @@ public record Dispatcher(
             else serve();
         }
 
-        /** Routes the call, starts it on that route, and passes on what has arrived. Runs once. */
+        /**
+         * Routes the call, starts it locally or at another member, and delivers the request and
+         * half-close received so far. Does nothing if the call has already started.
+         */
         private void serve() {
             if (call.isStarted()) return;
             Optional<Q> request = first;

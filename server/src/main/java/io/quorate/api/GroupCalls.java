@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 /**
  * The gRPC services of one consensus group or ring at this node. Runs on the event loop.
  *
- * @param services the node refuses any method that is not among them
+ * @param services the group's services. The node refuses calls to any other method
  * @param otherLeader the group's leader, if it is known and is not this node. A ring has none
- * @param serves whether the replica here takes calls, if its group is placed
+ * @param serves whether this node's replica accepts calls. Matters only for a placed group, which
+ *     lives on only some members
  * @param onStop runs when the group or node stops. Ends each stream after its pending responses
  */
 public record GroupCalls(

@@ -40,7 +40,8 @@ public record HeaderChecks(
 
     /** Throws a gRPC error if the call's headers fail a check. */
     void check(MethodSpec<?> spec, Metadata headers) {
-        // A node that has lost its disk would report a cluster without groups, sites or users.
+        // A node that has lost its disk refuses calls. Its state is empty, so it would wrongly
+        // report that the cluster has no groups, sites or users.
         Optional<StatusRuntimeException> lost = lostDisk.get();
         if (lost.isPresent() && !MethodSpecs.isOfGrpc(spec.method())) throw lost.get();
 

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.SequencedSet;
 
 /**
- * The calls that this node makes in its own process to serve one client's call: those that a call
- * of etcd's API becomes, or the parts of a call that is split among partitions. They end with the
- * client's call. Runs on the event loop.
+ * The in-process calls that this node makes to serve one client call. They are either the Quorate
+ * calls into which an etcd call is translated, or the per-partition parts of a split call. They end
+ * when the client's call ends. Runs on the event loop.
  */
 public final class InnerCalls {
 
@@ -26,13 +26,19 @@ public final class InnerCalls {
     private final SequencedSet<InnerCall<?, ?>> open = new LinkedHashSet<>();
     private boolean hasEnded;
 
-    /** {@code connection} has the addresses and the certificate that the inner calls show. */
+    /**
+     * {@code connection} holds the network addresses and TLS certificate that the inner calls
+     * report as their transport attributes.
+     */
     public InnerCalls(EventLoop loop, Attributes connection) {
         this.loop = loop;
         this.connection = connection;
     }
 
-    /** Creates a call without starting it, so that its caller can keep it before any response. */
+    /**
+     * Creates a call without starting it, so that the caller can store a reference to the call
+     * before any response arrives.
+     */
     public <Q, A> InnerCall<Q, A> newCall(
             Context context, MethodDescriptor<Q, A> method, LocalCall.Caller<A> caller) {
         return new InnerCall<>(context, method, caller);

@@ -15,11 +15,12 @@ import io.quorate.v1.TxnRequest;
 
 import java.util.Set;
 
-/** Puts the keyspace that a call has selected wherever its requests name none. */
+/** Fills the empty {@code keyspace} fields of a request with the keyspace selected for the call. */
 final class KeyspaceFiller {
 
     /**
-     * The messages that have a field {@code keyspace}, and those through which requests reach them.
+     * The protobuf message types that the filler descends into: those with a {@code keyspace}
+     * field, and those that contain such a message.
      */
     private static final Set<Descriptor> PATH =
             Set.of(

@@ -15,20 +15,26 @@ import io.quorate.wire.KeyspaceHeader;
 import java.util.Optional;
 
 /**
- * The keyspace that a call's header or its user's home selects, for the call's requests that name
- * no keyspace. Runs on the event loop.
+ * The keyspace to use for a call's requests that do not name one. It comes from the call's keyspace
+ * header, or else is the user's home keyspace. Runs on the event loop.
  */
 final class KeyspaceSelection {
 
     private final boolean isPossible;
 
-    /** The header's keyspace from the start, and the user's home once the caller is known. */
+    /**
+     * The selected keyspace's name. Initially the value of the keyspace header; without that
+     * header, it becomes the user's home keyspace after authentication.
+     */
     private Optional<String> name;
 
     /** Whether the client has sent the call to group 1, and the keyspace is in another group. */
     private boolean isMisrouted;
 
-    /** Whether the last request of a misrouted call has relied on the selection. */
+    /**
+     * Whether the call is misrouted and its latest request left the keyspace name empty. Such a
+     * request is refused, and the client is told to name the keyspace.
+     */
     private boolean needsName;
 
     KeyspaceSelection(MethodSpec<?> spec, Port port, Metadata headers, AccessControl access) {
@@ -37,7 +43,10 @@ final class KeyspaceSelection {
         isPossible = applies && (name.isPresent() || access.hasHomes());
     }
 
-    /** Whether the call has the header, or some user has a home. */
+    /**
+     * Whether a keyspace may be selected for this call: the call has the keyspace header, or at
+     * least one user has a home keyspace.
+     */
     boolean isPossible() {
         return isPossible;
     }

@@ -55,7 +55,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private final List<ServerStreamTracer> tracers;
     private final Caller<A> caller;
 
-    /** The number of responses from other threads that are on their way to the loop. */
+    /**
+     * The number of responses that other threads have sent and the event loop has not yet
+     * delivered.
+     */
     private final AtomicInteger inTransit = new AtomicInteger();
 
     private Iterator<Q> requests = Collections.emptyIterator();

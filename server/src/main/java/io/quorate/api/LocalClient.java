@@ -80,13 +80,18 @@ public final class LocalClient {
         return call;
     }
 
-    /** The method as the client port serves it. */
+    /**
+     * Looks up the client port's definition of a method, including its handler and interceptors.
+     */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     <Q, A> ServerMethodDefinition<Q, A> served(MethodDescriptor<Q, A> method) {
         return (ServerMethodDefinition<Q, A>) methods.get(method.getFullMethodName());
     }
 
-    /** The tracers of a new call, which count it until they are told that it has ended. */
+    /**
+     * Creates the tracers for a new call. They count the call in the metrics and memory limits
+     * until their {@code streamClosed} is called.
+     */
     List<ServerStreamTracer> newTracers(MethodDescriptor<?, ?> method, Metadata headers) {
         List<ServerStreamTracer> tracers = new ArrayList<>();
         for (ServerStreamTracer.Factory factory : tracerFactories)

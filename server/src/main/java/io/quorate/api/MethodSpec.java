@@ -29,7 +29,8 @@ import java.util.function.Function;
  *
  * @param policy who may call the method: the option {@code access} in its proto file
  * @param permissions checks a request, if the policy depends on the keys or the user that it names
- * @param target finds the keyspaces of a request; empty if only a header can name its group
+ * @param target extracts the keyspaces that a request names, for routing; empty if calls of this
+ *     method are routed only by their headers
  * @param cost which per-user limit a request counts toward
  */
 public record MethodSpec<Q>(
@@ -54,16 +55,19 @@ public record MethodSpec<Q>(
     public enum Trait {
         /** Only the leader serves the method, so followers forward its calls. */
         AT_LEADER,
-        /** The method is about the member's own replica, so no other member can stand in. */
+        /**
+         * The method concerns the called member's own replica, so the call is not passed to another
+         * replica.
+         */
         OF_MEMBER,
         /**
-         * The method works in one keyspace or its group, which a header or the user's home may
-         * select.
+         * The method operates on one keyspace or on that keyspace's group. A header or the user's
+         * home keyspace may select the keyspace.
          */
         IN_KEYSPACE,
         /**
-         * The method is etcd's, and is only forwarded. The replica that serves it audits and limits
-         * it.
+         * The method belongs to etcd's API, and this node only forwards the call. The replica that
+         * serves the call does the auditing and applies the per-user limits.
          */
         OF_ETCD,
         /** A call may be sent again after an unknown outcome. */
@@ -152,7 +156,10 @@ public record MethodSpec<Q>(
         return new MethodSpec<>(method, policy, permissions, target, more, cost);
     }
 
-    /** This spec for a call that only reads, and that the member serves from its own replica. */
+    /**
+     * A copy of this spec for a read-only call that the member serves from its own replica, without
+     * forwarding to the leader.
+     */
     public MethodSpec<Q> asLocalRead() {
         Set<Trait> local = EnumSet.of(Trait.READ_ONLY);
         local.addAll(traits);

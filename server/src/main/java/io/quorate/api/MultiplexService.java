@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The service by which a client's pipelines to many groups share one {@link MultiplexedStream}. It
- * is only a transport: each pipeline passes the memory limits and the {@link Dispatcher} like a
- * gRPC call. Runs on the event loop.
+ * The gRPC service that lets a client carry its pipelines to many groups over one {@link
+ * MultiplexedStream}. The service is only a transport: each pipeline goes through the memory
+ * limiter and the {@link Dispatcher} like a separate gRPC call. Runs on the event loop.
  */
 public final class MultiplexService {
 
@@ -29,7 +29,10 @@ public final class MultiplexService {
         this.errors = errors;
     }
 
-    /** The gRPC service. Put the memory limits before it: it reads before it knows its caller. */
+    /**
+     * The gRPC service definition. Install the memory limiter in front: this service reads requests
+     * before authentication.
+     */
     public ServerServiceDefinition service() {
         return ServerServiceDefinition.builder(MultiplexerGrpc.getServiceDescriptor())
                 .addMethod(MultiplexerGrpc.getMultiplexMethod(), this::open)

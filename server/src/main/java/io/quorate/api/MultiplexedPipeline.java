@@ -47,7 +47,10 @@ final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResp
 
     private Listener<PipelineRequest> service = new Listener<>() {};
 
-    /** The error that replaces a successful end, because batches were dropped. */
+    /**
+     * The error to send instead of an OK status when the call ends. Set when queued batches were
+     * dropped.
+     */
     private Optional<StatusRuntimeException> refusal = Optional.empty();
 
     private long requested;
@@ -116,7 +119,10 @@ final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResp
         if (!isInService) toService(_ -> {});
     }
 
-    /** Passes an event to the service, and then the batches that it has asked for. */
+    /**
+     * Delivers an event to the service, and then as many queued batches as the service has
+     * requested.
+     */
     private void toService(Consumer<Listener<PipelineRequest>> event) {
         Context before = context.attach();
         isInService = true;

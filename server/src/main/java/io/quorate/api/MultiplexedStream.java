@@ -32,23 +32,30 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One stream that carries a client's {@link MultiplexedPipeline}s. The results that they produce in
- * one pass of the replicas leave in one response. Runs on the event loop.
+ * One gRPC stream that carries a client's {@link MultiplexedPipeline}s. Results that the pipelines
+ * produce in the same event loop iteration are batched into one response. Runs on the event loop.
  */
 final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
 
     private static final int REQUEST_FRAMES_MAX = 4_096;
 
     /**
-     * How many bytes may wait for their pipelines to take them: four of the largest batches. The
-     * stream cannot stop reading for one pipeline, so it ends a pipeline that lets more wait.
+     * The most bytes of batches that may be queued for this stream's pipelines: four batches of the
+     * maximum size. The shared stream cannot apply backpressure to a single pipeline, so above this
+     * limit it fails the pipeline with the largest queue.
      */
     private static final int WAITING_BYTES_MAX = 8 << 20;
 
-    /** The memory and the work of a frame, counted in bytes, in addition to its batch. */
+    /**
+     * The fixed overhead charged for each frame on top of its batch's size, in bytes. It accounts
+     * for the frame's memory and processing cost.
+     */
     private static final int FRAME_BYTES = 128;
 
-    /** How many bytes of frames one task handles. The rest waits until the sockets are served. */
+    /**
+     * How many bytes of frames one event loop task handles. The remaining frames wait until the
+     * loop has polled its sockets.
+     */
     private static final int BYTES_PER_TASK = 64 << 10;
 
     /** A response is sent as soon as it has this many bytes. */
@@ -65,10 +72,16 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private final Queue<PipelineRequestFrame> unhandled = new ArrayDeque<>();
     private final MultiplexResponse.Builder response = MultiplexResponse.newBuilder();
 
-    /** What ends the calls of pipelines whose last results the client has not read yet. */
+    /**
+     * Completion callbacks of ended pipelines. They run once the client has read those pipelines'
+     * last results.
+     */
     private final List<Runnable> afterRead = new ArrayList<>();
 
-    /** The budget that holds {@link #waitingBytes}. The meter's own may change meanwhile. */
+    /**
+     * The memory budget to which {@link #waitingBytes} is charged. It is remembered here because
+     * {@code meter.budget()} changes when the caller is authenticated.
+     */
     private RequestBudget budget = meter.budget();
 
     private long waitingBytes;
@@ -122,15 +135,16 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         return FRAME_BYTES + frame.getBatch().size();
     }
 
-    /** Charges frames that wait to the memory budget, or releases them. */
+    /** Charges the bytes of queued frames to the memory budget. A negative change releases them. */
     void addWaiting(long change) {
         waitingBytes += change;
         var _ = budget.acquire(change);
     }
 
     /**
-     * Handles some frames, and after the last one reads the next request. Both pause while the
-     * client reads no responses, because any frame may cause one.
+     * Handles queued frames, up to {@link #BYTES_PER_TASK}, and reads the next request once the
+     * queue is empty. Does neither while the client is not reading responses, because any frame may
+     * produce a response.
      */
     private void proceed() {
         if (isClosed || isHandlingDue || refusal.isPresent()) return;
@@ -154,7 +168,10 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         }
     }
 
-    /** Netty runs a scheduled task only after it has read its sockets. */
+    /**
+     * Continues after the event loop has polled its sockets. This uses a timer, because Netty runs
+     * a scheduled task only after such a poll.
+     */
     private void proceedAfterSockets() {
         isHandlingDue = true;
         Runnable next =
@@ -165,7 +182,10 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         var _ = loop.schedule(next, 1, TimeUnit.MICROSECONDS);
     }
 
-    /** While too much waits, refuses the pipeline for which most waits. */
+    /**
+     * Fails the pipeline with the most queued bytes, repeatedly, until the queued bytes fit this
+     * stream's limit and the memory budget.
+     */
     private void limitWaiting() {
         while (waitingBytes > WAITING_BYTES_MAX
                 || (waitingBytes > 0 && budget.held() > budget.bytesMax()))
@@ -182,8 +202,7 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
                 if (pipeline.isEmpty()) open(frame.getId(), frame.getOpen());
                 else endWith(GrpcErrors.invalid("a pipeline with this id is open already"));
             }
-            case BATCH ->
-                    pipeline.ifPresent(multiplexedPipeline -> multiplexedPipeline.receive(frame));
+            case BATCH -> pipeline.ifPresent(target -> target.receive(frame));
             case HALF_CLOSE -> pipeline.ifPresent(MultiplexedPipeline::halfClose);
             case CANCEL -> pipeline.ifPresent(_ -> open.remove(frame.getId()).cancel());
             case KIND_NOT_SET -> endWith(GrpcErrors.invalid("a frame is empty or unknown"));
@@ -203,13 +222,15 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     void send(long id, PipelineResponse results) {
-        // Only a caller whom the dispatcher has accepted gets results.
+        // A result proves that the dispatcher has accepted the caller, so the memory limits for
+        // unauthenticated callers no longer apply.
         meter.setUnauthenticated(false);
         send(PipelineResponseFrame.newBuilder().setId(id).setResults(results).build());
     }
 
     /**
-     * Sends a pipeline's status. All pipelines share a credential, so a rejected one ends all.
+     * Sends a pipeline's final status. All pipelines of the stream share one credential, so an
+     * {@code UNAUTHENTICATED} status ends the whole stream.
      *
      * @param complete runs later, once the client has read the pipeline's results. Until then they
      *     count toward the user's limits, as in gRPC
@@ -231,7 +252,10 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         flushLater();
     }
 
-    /** The task runs after those in which the other pipelines of this pass send their results. */
+    /**
+     * Flushes in a later event loop task, so that the results that other pipelines send in the
+     * meantime go into the same response.
+     */
     private void flushLater() {
         if (isFlushDue) return;
         isFlushDue = true;
@@ -263,7 +287,10 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         call.sendMessage(whole);
     }
 
-    /** Drops what has not begun. Each pipeline answers the rest, and then ends with this error. */
+    /**
+     * Ends the stream with an error. Batches that have not reached the service are dropped. Each
+     * pipeline first answers the batches in progress, and then ends with this error.
+     */
     void endWith(StatusRuntimeException why) {
         if (isClosed || refusal.isPresent()) return;
         refusal = Optional.of(why);
@@ -302,7 +329,10 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         multiplexer.streams.remove(this);
     }
 
-    /** Pipelines are still open if gRPC itself has ended the call, as for an oversized request. */
+    /**
+     * Cancels any pipelines that are still open. Some may be if gRPC itself closed the call, for
+     * example because a request was too large.
+     */
     @Override
     public void onComplete() {
         onCancel();

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Finds the leader and the nearest replica of a placed group that this node does not serve, by the
- * reports of the other nodes. Runs on the event loop.
+ * Finds the leader and the nearest replica of a placed group that this node does not serve. It
+ * relies on the status reports that the other nodes send. Runs on the event loop.
  *
  * @param connected finds another member, if this node is connected to it
  * @param isInOtherSite whether a node is in another site than this one
@@ -63,8 +63,8 @@ public record ReplicaLocator(
     }
 
     /**
-     * A replica in this node's site, and if possible in its zone. Among equally near replicas, each
-     * node picks another, which spreads the load.
+     * The nearest live replica: preferably in this node's site, and then in this node's zone.
+     * Different nodes break ties differently, which spreads the load.
      */
     private Optional<NodeId> nearest(GroupId group, ReplicaSet replicas) {
         List<NodeId> nodes = new ArrayList<>(NodeId.nodesOf(replicas.replicas()));

@@ -43,16 +43,17 @@ import java.util.function.Supplier;
  *
  * <p><b>Which group?</b> The {@link Dispatcher} asks this first, because rights are checked in that
  * group. A client may name the group in a header, as the Java client does. Otherwise the group is
- * that of the request's keyspace ({@link #groupOf(Target)}). A request that names no keyspace gets
- * the one of its header or of its user's home ({@link #groupOf(GroupId, GroupId, Metadata)}), and
- * else the default keyspace, which is in group 1.
+ * that of the request's keyspace ({@link #groupOf(Target)}). A request that names no keyspace uses
+ * the keyspace in the call's header or the user's home keyspace ({@link #groupOf(GroupId, GroupId,
+ * Metadata)}), and else the default keyspace, which is in group 1.
  *
  * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
  * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
  * client.
  *
  * <p>A call of etcd's API first asks {@link #routeEtcd} whether this node has its keyspace. If so,
- * it becomes calls of Quorate's own API, and each of those takes the two steps.
+ * the call is translated into calls of Quorate's own API, and each of those is routed in the two
+ * steps above.
  *
  * <p>Runs on the event loop.
  */
@@ -62,7 +63,10 @@ public final class Router {
     public enum EtcdRoute {
         /** On this node, which has a replica of the call's keyspace. */
         LOCAL,
-        /** On another node: the translation reads a replica's revision and history directly. */
+        /**
+         * On another node, which has a replica of the keyspace. The translation needs direct access
+         * to a replica's revision and history.
+         */
         REPLICA,
         /** On this node, once it has opened the keyspace's new group. */
         LOCAL_LATER
@@ -142,7 +146,7 @@ public final class Router {
                 : routeInGroup(spec, method, group, headers, first);
     }
 
-    /** Routes a call that is not split, or one part of a call that is: rules 3 to 6. */
+    /** Routes an unsplit call, or one part of a split call, by rules 3 to 6 of {@link #route}. */
     <Q, A> CallRoute<Q, A> routeInGroup(
             MethodSpec<Q> spec,
             MethodDescriptor<Q, A> method,
@@ -187,11 +191,15 @@ public final class Router {
         return new CallRoute.NamedMember<>(group, member);
     }
 
-    /** The replicas of a placed group, unless this node's own replica can serve the call. */
+    /**
+     * The replica set to which the call must be forwarded; empty if the group is not placed, or if
+     * this node can serve the call itself.
+     */
     private Optional<ReplicaSet> placedElsewhere(MethodSpec<?> spec, GroupId id) {
         if (id.isFirst()) return Optional.empty();
         HostedGroup group = groups.get(id);
-        // A call of etcd's API comes here only after routeEtcd has sent it to a replica.
+        // An etcd call is never served here: it gets this far only if routeEtcd has decided to
+        // forward it to a replica.
         boolean isServedHere =
                 group != null
                         && !spec.is(Trait.OF_ETCD)
@@ -223,8 +231,8 @@ public final class Router {
     }
 
     /**
-     * The group's leader, if that is another member and the method is the leader's. Empty for a
-     * client that follows redirects, because the follower's answer sends it to the leader.
+     * The leader to forward to, if the method is leader-only and another member leads. Empty for a
+     * client that follows redirects: the local follower redirects that client instead.
      */
     private Optional<Member> otherLeader(MethodSpec<?> spec, GroupId id, Metadata headers) {
         if (!spec.is(Trait.AT_LEADER) || RedirectHeader.isIn(headers)) return Optional.empty();
@@ -232,7 +240,10 @@ public final class Router {
         return group == null ? Optional.empty() : group.calls().otherLeader().get();
     }
 
-    /** Whether to forward a leader's method. A pipeline that begins with only gets stays here. */
+    /**
+     * Whether to forward a call of a leader-only method to the leader. A pipeline whose first batch
+     * has only gets is served locally.
+     */
     private boolean needsLeader(MethodDescriptor<?, ?> method, GroupId group, Object first) {
         boolean onlyReads =
                 first instanceof PipelineRequest batch
@@ -242,7 +253,10 @@ public final class Router {
                 && hosted(group).methods().containsKey(method.getFullMethodName());
     }
 
-    /** Whether a stream may go to the leader, so that its route depends on its first request. */
+    /**
+     * Whether the stream's first request must be read before routing, because that request decides
+     * whether the stream is forwarded to the leader.
+     */
     boolean needsFirstRequest(Port port, MethodSpec<?> spec, GroupId group, Metadata headers) {
         return port != Port.PEERS
                 && otherLeader(spec, group, headers).isPresent()
@@ -299,7 +313,9 @@ public final class Router {
                 : EtcdRoute.LOCAL_LATER;
     }
 
-    /** Whether a placed group has a leader, by the reports of its nodes. */
+    /**
+     * Whether a placed group has a leader, according to the status reports of the group's nodes.
+     */
     public boolean hasLeaderElsewhere(GroupId group) {
         return directory
                 .get()

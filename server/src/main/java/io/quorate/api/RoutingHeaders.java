@@ -13,12 +13,15 @@ import io.quorate.wire.RedirectHeader;
 import java.util.List;
 
 /**
- * Reads from a call's headers how much of the routing its client does itself. The rules for each
- * released client are here, so they must not change.
+ * Determines from a call's headers whether the client chooses the group itself or leaves that to
+ * the server. Released clients depend on these rules, so they must not change.
  */
 final class RoutingHeaders {
 
-    /** The keyspaces of a request that names none: the default one, which is in group 1. */
+    /**
+     * The keyspace list of a request that names no keyspace. The empty name means the default
+     * keyspace, which is in group 1.
+     */
     private static final List<String> ONLY_DEFAULT = List.of("");
 
     private RoutingHeaders() {}
@@ -50,9 +53,8 @@ final class RoutingHeaders {
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
         // Send exactly-once writes to group 1, whatever their keyspace: a client id is valid in
-        // only
-        // one group. Do the same for session requests, unless they ask for automatic routing: the
-        // Java client 0.1.0 assumes that a session's revisions all come from group 1. If the
+        // only one group. Do the same for session requests, unless they ask for automatic routing:
+        // the Java client 0.1.0 assumes that a session's revisions all come from group 1. If the
         // keyspace is in another group, group 1 returns an error that tells the client which header
         // to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;

@@ -114,7 +114,10 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         usage.ifPresent(CallUsage::ended);
     }
 
-    /** As {@link #cancelled}, after the service has closed the call. That needs no context. */
+    /**
+     * Tells the service that the call has completed, and stops counting it toward user limits. The
+     * service has already closed the call, so the gRPC context is not attached.
+     */
     void completed() {
         if (service.isPresent()) service.get().onComplete();
         usage.ifPresent(CallUsage::ended);

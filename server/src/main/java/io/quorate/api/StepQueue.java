@@ -27,7 +27,10 @@ final class StepQueue {
         isPaused = true;
     }
 
-    /** Puts a step before all that wait. It is dropped, and can be freed, if the queue closes. */
+    /**
+     * Puts a step at the front of the queue. If the queue closes first, the step is dropped, so
+     * whatever it references can be garbage-collected.
+     */
     void insert(Runnable next) {
         if (!isClosed) steps.addFirst(next);
     }

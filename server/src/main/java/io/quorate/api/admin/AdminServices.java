@@ -35,7 +35,7 @@ public final class AdminServices {
     private final NameRelease names;
     private final PeerPortCheck peerPorts;
 
-    /** {@code channels} reach the other members, whom some checks and reports ask. */
+    /** {@code channels} connect to the other members, which some safety checks and reports poll. */
     public AdminServices(
             ServiceContext node,
             ServedGroup group,

@@ -131,15 +131,18 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether some of these nodes have reported that their store of a group is damaged, and all
-     * others that they have yet to join the group.
+     * Whether none of these nodes has usable data of a group: at least one reports a damaged store,
+     * and all the others report that they have not joined the group yet.
      */
     boolean areAllDamaged(Set<NodeId> nodes, GroupId id) {
         return !Collections.disjoint(nodes, where(id, Group::getDamaged))
                 && where(id, group -> group.getDamaged() || isEmpty(group)).containsAll(nodes);
     }
 
-    /** Whether all these nodes have reported that they wait to join a group, without a leader. */
+    /**
+     * Whether each of these nodes reports an empty replica that has not joined the group yet and
+     * knows no leader.
+     */
     boolean areAllEmpty(Set<NodeId> nodes, GroupId id) {
         return where(id, group -> isEmpty(group) && group.getLeader().isEmpty()).containsAll(nodes);
     }
@@ -152,7 +155,10 @@ final class ClusterSurvey {
         return !where(response -> response.getServingRingsList().contains(ring.value())).isEmpty();
     }
 
-    /** Whether a replica of a ring has merged all holders, and found none complete. */
+    /**
+     * Whether some replica of a ring has synced with all the other nodes that hold the ring's data,
+     * and found that none of them has a complete copy.
+     */
     boolean isIncomplete(GroupId ring) {
         return !where(response -> response.getIncompleteRingsList().contains(ring.value()))
                 .isEmpty();

@@ -54,10 +54,10 @@ record DigestsService(GroupContext context) implements DigestsGrpc.AsyncService 
                         .setNode(report.node().node().name())
                         .setVoter(report.weight() == DigestReport.Weight.VOTER);
         return switch (report.result()) {
-            case Result.Computed comes ->
+            case Result.Computed computed ->
                     member.setState(DigestState.TOLD)
-                            .setRevision(comes.revision())
-                            .setDigest(Payloads.toWire(comes.digest().encode()))
+                            .setRevision(computed.revision())
+                            .setDigest(Payloads.toWire(computed.digest().encode()))
                             .build();
             case Result.Corrupt _ -> member.setState(DigestState.DAMAGED).build();
             case Result.Missing _ -> member.setState(DigestState.SILENT).build();

@@ -32,17 +32,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Begins the lost groups of a keyspace again, empty, at the leader of group 1. It never gives up a
- * group of which a member may still have an undamaged replica. Runs on the event loop.
+ * Recreates a keyspace's lost groups as empty groups. It never discards a group while some member
+ * may still have an undamaged replica of it. Runs on the event loop of group 1's leader.
  */
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
-    /** Whether a keyspace is placed, or has a group on all members that none can repair. */
+    /**
+     * Whether this recovery applies to a keyspace: either its group is placed, or its group lives
+     * on all members and no member has an intact replica to repair from.
+     */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
     }
 
-    /** Throws a gRPC error if the groups cannot begin again, or another command keeps more. */
+    /**
+     * Reports the keyspace's lost groups, and recreates them if {@code acceptsLoss}. Throws a gRPC
+     * error if they cannot be recreated, or if a replica survives from which {@code kvctl placement
+     * recover} would save more data.
+     */
     void recover(
             KeyspaceLocation home,
             boolean acceptsLoss,
@@ -82,7 +89,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return first.state().members().orElse(Members.NONE);
     }
 
-    /** A group's replica set. For a group on all members, the one that it gets when placed. */
+    /**
+     * A group's replica set. For a group that lives on all members, this is the replica set that
+     * the group would get on conversion to a placed group.
+     */
     private ReplicaSet replicasOf(KeyspaceLocation location) {
         int copies = Math.min(cluster().voters().size(), ReplicaSet.COPIES_MAX);
         return location.placed().orElseGet(() -> ReplicaSet.of(copies, cluster()));
@@ -92,7 +102,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return survey.areAllDamaged(membersHolding(location), location.group());
     }
 
-    /** The members that are left may only have been the empty targets of moves. */
+    /**
+     * Whether a group has lost its majority and all its remaining replicas are empty. That happens
+     * if the remaining ones were only just added by replica moves.
+     */
     private boolean hasNoDataLeft(KeyspaceLocation location, ClusterSurvey survey) {
         return replicasOf(location).hasNoMajorityIn(cluster())
                 && survey.areAllEmpty(membersHolding(location), location.group());
@@ -105,8 +118,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * A group gets as many of its copies as it can. The planner adds the others later. A group that
-     * still has replicas is first marked as lost, which is all that a deletion under way needs.
+     * Plans the changes that recreate the lost groups. Each group starts with as many replicas as
+     * can be placed, and the placement planner adds the rest later. A group that still lists
+     * replicas is first marked as lost. If its keyspace is being deleted, the group is only marked,
+     * not recreated.
      */
     private List<PlacementChange> plan(List<KeyspaceLocation> lost) {
         int version = ClusterVersion.WITH_SAFE_RECOVERY;
@@ -145,7 +160,11 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return changes;
     }
 
-    /** A cluster that has begun with an older release may have lost a group without a mark. */
+    /**
+     * The revision high-water mark above which a lost group must restart. A cluster that was
+     * created by an older release may have recorded no mark for the group, so it also uses a
+     * conservative estimate.
+     */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();
         long mark =
@@ -159,7 +178,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return hasAllMarks ? mark : Math.max(mark, LostGroups.assumedMark(lost, state.epoch()));
     }
 
-    /** Proposes the changes from an index on. One that no longer fits has no effect. */
+    /**
+     * Proposes the changes one at a time, starting at {@code index}, and then responds. A change
+     * that has become stale by the time it is applied has no effect, and the call fails.
+     */
     private void propose(
             List<PlacementChange> changes,
             int index,

@@ -46,9 +46,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspace with this name, if group 1 must delete it in place of a group. That holds for a
-     * quorum keyspace, a partitioned one, and for a placed group most of whose nodes were removed
-     * from the cluster.
+     * The keyspace with this name, if group 1 must delete it because no single group of its own
+     * can. That is the case for a quorum keyspace, a partitioned keyspace, and a placed group that
+     * has lost its majority through member removals.
      */
     Optional<Keyspace> deletedByDirectory(String name) {
         Members cluster = group.engineView().members();
@@ -123,7 +123,7 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     List<io.quorate.v1.Keyspace> keyspaces(IntPredicate isWanted) {
         Map<GroupId, ServedGroup> held =
                 localGroups.groups().get().stream()
-                        .collect(Collectors.toMap(ServedGroup::id, each -> each));
+                        .collect(Collectors.toMap(ServedGroup::id, served -> served));
         Map<Integer, List<KeyspaceLocation>> homes =
                 group.state().directory().locations().stream()
                         .collect(Collectors.groupingBy(location -> location.keyspace().id()));
@@ -131,7 +131,8 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         for (Keyspace listed : group.state().keyspaces().all()) {
             if (!isWanted.test(listed.id())) continue;
             List<KeyspaceLocation> locations = homes.getOrDefault(listed.id(), List.of());
-            // Only some partitions may be left, and their sum would pass for the keyspace.
+            // Skip a keyspace that is being deleted: the totals of its remaining partitions would
+            // be mistaken for those of the whole keyspace.
             if (locations.stream().anyMatch(KeyspaceLocation::isDeleting)) continue;
             List<io.quorate.v1.Keyspace> parts =
                     locations.isEmpty()
@@ -144,7 +145,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         return all;
     }
 
-    /** What a group or ring holds now; empty if it has deleted its keyspace. */
+    /**
+     * The current description (size and limits) of the keyspace or partition at a location; empty
+     * if its group or ring has deleted it.
+     */
     private Optional<io.quorate.v1.Keyspace> current(
             KeyspaceLocation location, Map<GroupId, ServedGroup> held) {
         GroupId id = location.group();
@@ -161,8 +165,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         Optional<NodeReports.Leader> leader =
                 placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
         if (leader.isEmpty()) return Optional.of(withoutSize(location));
-        // The last report of a silent leader may lack any number of writes. Its numbers stay in the
-        // response, because a client before 0.5.0 would show their absence as an empty keyspace.
+        // If the leader has stopped reporting, its last report may be arbitrarily stale, so mark
+        // the size as unknown. Still send the old numbers: without them, a client before 0.5.0
+        // would show an empty keyspace.
         boolean isSilent = !localGroups.placement().reports().isUp(leader.get().node());
         return leader.get()
                 .report()
@@ -184,7 +189,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
                 .build();
     }
 
-    /** Describes a keyspace that group 1 is about to delete in place of its placed group. */
+    /**
+     * Describes a placed keyspace that group 1 is about to delete, because the keyspace's own group
+     * has lost its majority.
+     */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()
                 .directory()

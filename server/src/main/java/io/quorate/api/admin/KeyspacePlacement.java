@@ -54,8 +54,9 @@ record KeyspacePlacement(
     }
 
     /**
-     * Makes a new group begin above {@code floor}, and above the revisions of earlier keyspaces
-     * with its name. A cluster of an older version cannot do that: it refuses any floor but 0.
+     * Makes a new group's revisions start above {@code floor}, and above those of deleted keyspaces
+     * with the same name. An older cluster version does not support this, so there any floor other
+     * than 0 is refused.
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
@@ -70,8 +71,8 @@ record KeyspacePlacement(
     }
 
     /**
-     * The groups of a new partitioned keyspace. If {@code copies} is 0, each gets three, or fewer
-     * in a smaller site.
+     * Chooses the nodes for each group of a new partitioned keyspace. If {@code copies} is 0, each
+     * group gets three replicas, or fewer if the primary site has fewer members.
      */
     List<Route.InGroup> newPartitions(int count, EngineKind engine, int copies) {
         versions.require("partitions", ClusterVersion.WITH_PARTITIONS);
@@ -119,9 +120,9 @@ record KeyspacePlacement(
     }
 
     /**
-     * The members that may hold a ring's replica. These are the voters. With placement, they are
-     * also the primary site's learners that hold one or can take one. Members that are draining or
-     * down are left out, if others can stand in.
+     * The members that may hold a replica of a ring. All voters qualify. If the cluster uses
+     * placement, so do the primary site's learners that already hold a replica or have room for
+     * one. Members that are draining or down are left out, if enough others remain.
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {
         var hosts = new TreeSet<>(members.voters());
@@ -139,7 +140,10 @@ record KeyspacePlacement(
         return hosts;
     }
 
-    /** The ring that an alteration asks for; empty if the request alters only limits. */
+    /**
+     * The ring configuration that an alter request asks for; empty if the request changes only the
+     * keyspace's limits.
+     */
     Optional<Ring.Target> targetOf(AlterKeyspaceRequest request, Ring ring) {
         if (!RingRequests.altersRing(request)) return Optional.empty();
         Predicate<NodeId> isUp = member -> !peers.isDisconnected(member);

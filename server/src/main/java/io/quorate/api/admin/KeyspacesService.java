@@ -121,7 +121,8 @@ record KeyspacesService(
         Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
-                    // The keyspace's own replicas may be what leaves no room for it.
+                    // Check for an existing keyspace first. Otherwise its replicas could fill the
+                    // members, and the error would be "no room" instead of "exists".
                     catalog.requireNoPartitions(keyspace.getName());
                     List<Route.InGroup> groups =
                             placement
@@ -317,7 +318,10 @@ record KeyspacesService(
         resolveName(request.getName(), catalog::deletedByDirectory, responses, delete);
     }
 
-    /** Replaces the keyspace in a response. Group 1's own entry for it counts no keys. */
+    /**
+     * Wraps a call so that its response carries this keyspace description. Group 1's own record of
+     * a placed keyspace would wrongly show zero keys.
+     */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {
         return Observers.of(
@@ -332,7 +336,8 @@ record KeyspacesService(
         group.failures().requireFirstGroup();
         Requests.check(Keyspaces.whyInvalidName(request.getName()));
         served.requireLeader(group.failures());
-        Runnable survey = () -> surveyor.survey(responses, it -> recover(request, it, responses));
+        Runnable survey =
+                () -> surveyor.survey(responses, result -> recover(request, result, responses));
         group.names().catchUp(responses, survey);
     }
 

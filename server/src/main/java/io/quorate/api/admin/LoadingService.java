@@ -59,7 +59,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Copies a keyspace out and in, with its revisions and leases.
+ * Dumps a keyspace and loads such a dump, preserving revisions and leases.
  *
  * @param own this node's state of the group
  * @param first this node's state of group 1
@@ -68,12 +68,18 @@ record LoadingService(
         GroupContext group, KeyValueMachine own, KeyValueMachine first, RightsSync sync)
         implements LoadingGrpc.AsyncService {
 
-    /** The most bytes of a request that one command takes, unless its first item has more. */
+    /**
+     * The most bytes of a load request that go into one log command. The first item is always
+     * included, even if it is larger.
+     */
     private static final int STEP_BYTES_MAX = 1 << 20;
 
     private static final Version REMOVED = new Version(Bytes.EMPTY, 0, 0, 0, 0);
 
-    /** Reads a view of a keyspace on the read pool. {@code owners} names the owners of leases. */
+    /**
+     * Builds a dump response from a view (store snapshot), in the read thread pool. {@code owners}
+     * supplies the user names of lease owners.
+     */
     private interface Dump<T> {
         T read(
                 ResponseHeader header,
@@ -130,7 +136,10 @@ record LoadingService(
         reads.begin(ReadLevel.LINEARIZABLE, context.getKeyspace(), guard, caller, reader);
     }
 
-    /** The owners of leases, as far as the caller may know them. Any thread may get them. */
+    /**
+     * Supplies the lease owners that the caller is allowed to see. The supplier may be called on
+     * any thread.
+     */
     private Supplier<SavedLeases> ownersFor(Permit permit, int keyspace) {
         Accounts accounts = accounts();
         Access all =
@@ -171,8 +180,9 @@ record LoadingService(
     }
 
     /**
-     * Whether the cluster version has holds and owners of saved leases. A new group raises its own
-     * version only after its election, so group 1's counts too.
+     * Whether the cluster version supports holding history against compaction, and keeping lease
+     * owners in a load. A new group raises its own cluster version only after its first election,
+     * so group 1's version is accepted too.
      */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())
@@ -180,7 +190,8 @@ record LoadingService(
     }
 
     /**
-     * Admits a dump at a revision that can be read or is held, or at 0, or of a loading keyspace.
+     * Allows a dump only if its revision is still available (not compacted, or kept by a history
+     * hold) or is 0, meaning the latest. A keyspace that is being loaded skips this check.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {
@@ -223,7 +234,7 @@ record LoadingService(
             submit(request, responses);
             return;
         }
-        // The owner of a lease may have been added a moment ago.
+        // Catch up with group 1 first: a lease's owner may be a user who was just created.
         Runnable inCall = Context.current().wrap(() -> submit(request, responses));
         sync.catchUp(
                 request.getSerializedSize(),
@@ -264,7 +275,7 @@ record LoadingService(
         };
     }
 
-    /** Converts as many items as fit in one command, from the first on. */
+    /** Converts the longest prefix of {@code items} that fits in one log command. */
     private static <W extends MessageLite, T> List<T> fitting(
             List<W> items, Function<W, T> convert) {
         List<T> taken = new ArrayList<>();

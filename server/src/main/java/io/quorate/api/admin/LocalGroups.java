@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * @param rings the rings that this node holds, ascending
  * @param haveSyncedMembers whether every group has completed the last change of the members
  * @param problems this node's problems, such as a full disk, as phrases to print after its name
- * @param takesPlainPeers whether this node's peer port takes plain text from other machines
+ * @param takesPlainPeers whether this node's peer port accepts connections without TLS from other
+ *     machines
  */
 public record LocalGroups(
         GroupReconciler reconciler,

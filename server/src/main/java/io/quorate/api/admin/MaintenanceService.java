@@ -67,7 +67,8 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     /**
      * A snapshot and how many clients hold it. New clients share it until the state changes.
      *
-     * @param header the header of all responses about the snapshot, since the replica may be gone
+     * @param header the header for all responses about the snapshot. It is saved here because the
+     *     replica may be moved or deleted while clients still read the snapshot
      */
     private record HeldSnapshot(
             Manifest manifest, ResponseHeader header, int holders, long usedNanos) {
@@ -140,7 +141,10 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                         this::releaseExpired, period, period, TimeUnit.NANOSECONDS);
     }
 
-    /** Stops once no client holds a snapshot, because the replica was deleted or has moved. */
+    /**
+     * Called when the replica was deleted or has moved. The service stops as soon as no client
+     * holds a snapshot.
+     */
     public void retire() {
         isRetired = true;
         stopIfUnused();
@@ -288,14 +292,14 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     public void readSnapshot(
             ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {
         Bytes snapshot = Payloads.fromWire(request.getSnapshot());
-        HeldSnapshot of = held.get(snapshot);
-        if (of == null)
+        HeldSnapshot entry = held.get(snapshot);
+        if (entry == null)
             throw GrpcErrors.invalid("this member does not have that snapshot, or has released it");
-        check(request, of.manifest());
-        held.put(snapshot, of.usedAt(clock.getAsLong()));
+        check(request, entry.manifest());
+        held.put(snapshot, entry.usedAt(clock.getAsLong()));
         if (waiting.size() >= WAITING_MAX)
             throw failures.of(new Failure.Overloaded("snapshot reads"));
-        waiting.add(new PendingRead(request, of.header(), responses));
+        waiting.add(new PendingRead(request, entry.header(), responses));
         serve();
     }
 
@@ -360,17 +364,17 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                         Responses.send(
                                 responses,
                                 ReleaseSnapshotResponse.newBuilder().setHeader(header).build());
-        HeldSnapshot of = held.get(snapshot);
+        HeldSnapshot entry = held.get(snapshot);
         release(snapshot);
-        if (of == null) headerSource.then(responses, respond);
-        else respond.accept(of.header());
+        if (entry == null) headerSource.then(responses, respond);
+        else respond.accept(entry.header());
     }
 
     private void release(Bytes snapshot) {
-        HeldSnapshot of = held.remove(snapshot);
-        if (of == null) return;
+        HeldSnapshot entry = held.remove(snapshot);
+        if (entry == null) return;
         source.release(snapshot);
-        if (of.holders() > 1) held.put(snapshot, of.withoutOneHolder());
+        if (entry.holders() > 1) held.put(snapshot, entry.withoutOneHolder());
         stopIfUnused();
     }
 }

@@ -80,7 +80,7 @@ record MembershipSafetyChecks(
     }
 
     private static void refuseUnsafe(List<KeyspaceImpact> impacts) {
-        List<KeyspaceImpact> unsafe = impacts.stream().filter(one -> !one.getSafe()).toList();
+        List<KeyspaceImpact> unsafe = impacts.stream().filter(impact -> !impact.getSafe()).toList();
         if (unsafe.isEmpty()) return;
         KeyspaceImpact named = unsafe.getFirst();
         String others =

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds back the response to the deletion of a keyspace that has its own group. Its name is free
- * only when group 1 has dropped that group too. Runs on the event loop.
+ * Delays the response to deleting a keyspace that has its own group. The keyspace's name can be
+ * reused only after group 1 has also removed that group from the directory. Runs on the event loop.
  */
 final class NameRelease {
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The facts about this node that only its wiring knows, for {@code kvctl doctor}.
+ * Facts about this node for {@code kvctl doctor}. The code that assembles the node supplies them,
+ * because the services cannot see them.
  *
  * @param withoutDescriptors the groups that stay closed for lack of file descriptors
  * @param certificateExpiry when the first of its certificates expires; empty without TLS

@@ -18,14 +18,18 @@ import io.quorate.v1.KeyspaceResponse;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a partitioned keyspace, at the leader of group 1. It logs the intention, and from then on
- * the cluster finishes the deletion without the caller. Runs on the event loop.
+ * Deletes a partitioned keyspace. It commits the intent to delete to group 1's log, after which the
+ * cluster finishes the deletion even if the caller disconnects. Runs on the event loop of group 1's
+ * leader.
  */
 record PartitionDeletion(GroupContext first, KeyspaceCatalog catalog, EventLoop loop) {
 
     private static final long CHECK_MILLIS = 25;
 
-    /** The longest wait for a caller without a deadline. A partition may have no majority. */
+    /**
+     * How long the call waits for the deletion to finish, even if it has no deadline. A partition
+     * without a majority could otherwise block the call forever.
+     */
     private static final long WAIT_SECONDS_MAX = 60;
 
     /** Responds when all partitions are deleted, so no write to them succeeds after that. */

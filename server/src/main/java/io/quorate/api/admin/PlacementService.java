@@ -43,7 +43,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Shows the placement, and takes operators' changes to group 1's log. Runs on the event loop. */
+/**
+ * Reports where replicas are placed, and proposes operators' placement changes to group 1. Runs on
+ * the event loop.
+ */
 record PlacementService(
         GroupContext context, ServedGroup first, LocalGroups localGroups, VersionChecks versions)
         implements PlacementGrpc.AsyncService {
@@ -51,7 +54,8 @@ record PlacementService(
     @Override
     public void status(
             PlacementStatusRequest request, StreamObserver<PlacementStatusResponse> responses) {
-        // A caller who has just begun a move must see it at any member.
+        // Catch up first, so that a caller who has just started a replica move sees it in the
+        // status, whichever member is asked.
         if (directory().usesPlacement() && first.engineView().leader().isPresent())
             context.names().catchUp(responses, () -> sendStatus(responses));
         else sendStatus(responses);
@@ -202,7 +206,11 @@ record PlacementService(
                         });
     }
 
-    /** A group on all members takes them as its replicas, so it must have them all first. */
+    /**
+     * Throws a gRPC error if a group that lives on all members has not caught up with the cluster's
+     * membership. Converting it to a placed group makes the cluster's members its replicas, so they
+     * must all be in the group already.
+     */
     private void requireAllMembers(GroupId id) {
         if (directory()
                 .find(id)
@@ -218,7 +226,7 @@ record PlacementService(
         if (!hasThem) throw context.failures().of(new Failure.ChangeInProgress());
     }
 
-    /** Why a move cannot begin, by what the nodes have reported. */
+    /** Why a replica move cannot start, according to the nodes' status reports; empty if it can. */
     private Optional<String> whyNotNow(PlacementChange change) {
         if (!(change instanceof PlacementChange.BeginMove move)) return Optional.empty();
         ClusterState cluster = localGroups.placement().clusterState();
@@ -263,7 +271,10 @@ record PlacementService(
                                 callback));
     }
 
-    /** Apply ignores a change that another entry has overtaken, such as a move of the planner. */
+    /**
+     * Whether an applied change actually took effect. The state machine ignores a change that an
+     * earlier log entry has made stale, such as a move started by the placement planner.
+     */
     private boolean hasTakenEffect(PlacementChange change) {
         return switch (change) {
             case PlacementChange.BeginMove begin ->

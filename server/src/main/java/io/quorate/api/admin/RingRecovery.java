@@ -24,13 +24,16 @@ import java.util.Set;
 
 /**
  * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys, or
- * whose replicas have all lost data. The keyspace goes on with what the responding ones have. Only
- * an operator may request it; a replica never starts it. Runs on the event loop of group 1's
- * leader.
+ * whose replicas have all lost data. The keyspace continues with the data on the replicas that
+ * respond. Only an operator can start this recovery; it is never automatic. Runs on the event loop
+ * of group 1's leader.
  */
 record RingRecovery(GroupContext context, ServedGroup first) {
 
-    /** Gives up the removed replicas that are not up, or only names them. */
+    /**
+     * Stops waiting for the removed replicas that are down, abandoning their data. Without {@code
+     * acceptsLoss}, this is a dry run that only lists them.
+     */
     void recover(
             KeyspaceLocation home,
             boolean acceptsLoss,
@@ -46,7 +49,8 @@ record RingRecovery(GroupContext context, ServedGroup first) {
                         .addAllRemaining(GroupsService.names(remaining))
                         .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
         response.setIncomplete(survey.isIncomplete(home.group()));
-        // The holders that remain may turn out to be incomplete.
+        // Once the unreachable replicas are abandoned, it may turn out that no remaining replica
+        // has a complete copy.
         boolean mayBeIncomplete =
                 response.getIncomplete() || (!silent.isEmpty() && !survey.isServed(home.group()));
         List<Command> commands = plan(home, silent);
@@ -66,7 +70,10 @@ record RingRecovery(GroupContext context, ServedGroup first) {
         return nodes.stream().filter(node -> !up.contains(node)).toList();
     }
 
-    /** A new history begins first, so that retention keeps the last backup with the lost keys. */
+    /**
+     * The commands that abandon these leaving replicas. The first command starts a new backup
+     * history (timeline), so that backup retention keeps the last backup that has the lost keys.
+     */
     private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
         List<Command> commands = new ArrayList<>();
         if (!leavers.isEmpty() && first.state().clusterVersion() >= ClusterVersion.WITH_HISTORY_IDS)

@@ -41,9 +41,10 @@ public record ServedGroup(
         Supplier<Condition> condition) {
 
     /**
-     * What is wrong with the replica. Its health names only the worst problem.
+     * The replica's problems. {@code health} names only the worst one, so the flags report two
+     * problems that it could hide.
      *
-     * @param isDormant whether its store did not open
+     * @param isDormant whether the replica's store could not be opened
      */
     public record Condition(ReplicaHealth health, boolean isCorrupt, boolean isDormant) {}
 
@@ -54,7 +55,10 @@ public record ServedGroup(
                 .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
     }
 
-    /** Whether this replica takes calls, if its group is placed. */
+    /**
+     * Whether this replica accepts client calls. Matters only for a placed group, which lives on
+     * only some members.
+     */
     public boolean serves(Directory newest) {
         Members members = engineView.members();
         return members.hasVote(self)

@@ -35,7 +35,9 @@ public record ServiceContext(
         AccessControl access,
         long diskBytes) {
 
-    /** The failure of all calls, if this node has lost its disk. */
+    /**
+     * The failure with which to refuse all calls if this node has lost its disk; otherwise empty.
+     */
     public Optional<Failure> lostDisk() {
         return localGroups.scheduler().refusal().filter(Failure.DiskLost.class::isInstance);
     }

@@ -21,7 +21,10 @@ import java.util.List;
  */
 public final class SnapshotReads {
 
-    /** The service of group 1 is the first. It refuses the calls for unknown snapshots. */
+    /**
+     * The maintenance services of all groups and rings. Group 1's comes first, and handles the
+     * calls that name an unknown snapshot.
+     */
     private final List<MaintenanceService> services = new ArrayList<>();
 
     public void add(MaintenanceService service) {

@@ -16,14 +16,14 @@ public interface SnapshotSource {
 
     record Taken(Manifest manifest, SnapshotContents contents) implements Result {}
 
-    /** The snapshot failed the check that a restore makes, and was deleted. */
+    /** The snapshot failed the integrity check that a restore would run, and was deleted. */
     record Damaged(String why) implements Result {}
 
     enum NotTaken implements Result {
         /** The member has applied no entry. */
         NO_STATE,
         NO_SPACE,
-        /** The disk or the store has reported an error, which is in the log. */
+        /** The disk or the store reported an error. The server's log has the details. */
         FAILED
     }
 

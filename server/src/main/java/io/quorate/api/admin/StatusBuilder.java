@@ -79,7 +79,10 @@ record StatusBuilder(
         return plain.build();
     }
 
-    /** The status for a tenant, without the sizes that would show it the load of others. */
+    /**
+     * The status for a tenant. It omits the shared journal's size and fsync time, and group 1's
+     * store size, which would reveal other tenants' load.
+     */
     StatusResponse forTenant(StatusResponse status) {
         StatusResponse.Builder own = status.toBuilder().clearJournalBytes().clearJournalSyncUs();
         if (group.id().isFirst()) own.clearStoreBytes();
@@ -89,7 +92,8 @@ record StatusBuilder(
     /**
      * The members' names and client addresses, and nothing else.
      *
-     * @param port the keyspace whose own ports are wanted. Members without one have no address
+     * @param port if present, the keyspace whose dedicated etcd ports are returned instead. A
+     *     member without such a port gets an empty address
      */
     List<Member> clientAddresses(Optional<String> port) {
         List<Member> members = new ArrayList<>();
@@ -149,7 +153,10 @@ record StatusBuilder(
         return description.build();
     }
 
-    /** A node's address in group 1. The members of a placed group have none of their own. */
+    /**
+     * A node's peer address, taken from group 1's member list. A placed group's member list stores
+     * no addresses.
+     */
     private String peerAddress(NodeId node) {
         return localGroups
                 .groups()

@@ -17,8 +17,8 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the members within their limits on stores. It counts the keyspaces whose creation is still
- * in the log too. Runs on the event loop.
+ * Enforces each member's limit on the number of stores (one per group or ring that it holds).
+ * Keyspaces whose creation is proposed but not yet applied count too. Runs on the event loop.
  */
 final class StoreReservations {
 
@@ -33,7 +33,7 @@ final class StoreReservations {
         this.peers = peers;
     }
 
-    /** A new list that has each node once for each store that is reserved on it. */
+    /** The nodes with reserved stores, as a new list. A node appears once per reservation. */
     List<NodeId> reservedNodes() {
         List<NodeId> reserved = new ArrayList<>();
         pendingCreations.forEach(route -> reserved.addAll(nodesOf(route)));

@@ -19,7 +19,8 @@ record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
     /**
      * Throws a gRPC error unless the cluster has {@link ClusterVersion#WITH_TENANTS}. A new group
-     * raises its own version a moment after its election, so group 1's counts too.
+     * raises its own cluster version only shortly after its first election, so group 1's version is
+     * accepted too.
      */
     void requireTenants(String feature) {
         if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)

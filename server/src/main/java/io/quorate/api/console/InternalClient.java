@@ -156,8 +156,9 @@ public final class InternalClient implements AutoCloseable {
             return status(headers);
         }
         if (!Address.isValid(member.clientAddress())) {
-            var nobody = new IllegalArgumentException("nobody can dial " + member.clientAddress());
-            return CompletableFuture.failedStage(new CallFailedException(nobody));
+            var invalidAddress =
+                    new IllegalArgumentException("nobody can dial " + member.clientAddress());
+            return CompletableFuture.failedStage(new CallFailedException(invalidAddress));
         }
         ManagedChannel channel = channels.to(member.clientAddress());
         // Reconnect now. gRPC's backoff for a member that was down can last two minutes.

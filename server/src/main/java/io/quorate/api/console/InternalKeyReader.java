@@ -67,7 +67,7 @@ public record InternalKeyReader(InternalClient client) {
     /** The keys that were found, and the header that says at which revision they were read. */
     private record Found(List<Key> keys, boolean hasMore, ResponseHeader header) {}
 
-    /** The keyspaces, what they hold, and their limits; 0 for no limit. */
+    /** Lists the keyspaces as JSON, with their sizes and limits. A limit of 0 means unlimited. */
     public CompletionStage<String> keyspaces(ReadLevel level) {
         var request = ListKeyspacesRequest.newBuilder().setContext(now("", level)).build();
         return client.callIn("", KeyspacesGrpc.getListMethod(), request, List::getFirst)
@@ -90,7 +90,10 @@ public record InternalKeyReader(InternalClient client) {
         return json.endList().end().toString();
     }
 
-    /** A page of the keys and folders under a prefix, after a name unless that is empty. */
+    /**
+     * Lists one page of the keys and folders under a prefix, as JSON. The page starts after the key
+     * {@code after}, or at the beginning if {@code after} is empty.
+     */
     public CompletionStage<String> keys(
             String keyspace, Bytes prefix, Bytes after, ReadLevel level) {
         RangeRequest.Builder request =
@@ -116,7 +119,10 @@ public record InternalKeyReader(InternalClient client) {
                 .setContent(RangeContent.RANGE_CONTENT_KEYS);
     }
 
-    /** A leader of an older release ignores the delimiter, so this makes the folders again. */
+    /**
+     * Formats the keys and folders as JSON. It groups keys into folders here too, because a leader
+     * that runs an older release ignores the request's delimiter.
+     */
     private static String namesJson(Folders folders, List<RangeResponse> pages) {
         JsonText json = page(pages.getLast().getHeader(), pages.getLast().getMore()).list("keys");
         pages.stream()
@@ -140,7 +146,10 @@ public record InternalKeyReader(InternalClient client) {
                 .thenApply(InternalKeyReader::keysJson);
     }
 
-    /** Adds the versions before those found, until a limit is reached or one cannot be read. */
+    /**
+     * Appends the key's older versions to {@code found}, one read each, until the count or time
+     * limit is reached or a version cannot be read.
+     */
     private CompletionStage<Found> withEarlier(
             String keyspace, Bytes key, Found found, long endNanos) {
         List<Key> versions = found.keys();
@@ -153,11 +162,11 @@ public record InternalKeyReader(InternalClient client) {
                 .setKnowsPartitions(true)
                 .setAtRevision(versions.getLast().modRevision() - 1);
         return get(key, past.build())
-                .handle((then, failure) -> failure == null ? then.keys() : List.<Key>of())
+                .handle((earlier, failure) -> failure == null ? earlier.keys() : List.<Key>of())
                 .thenCompose(
-                        then -> {
-                            if (then.isEmpty()) return end;
-                            var all = Stream.concat(versions.stream(), then.stream()).toList();
+                        earlier -> {
+                            if (earlier.isEmpty()) return end;
+                            var all = Stream.concat(versions.stream(), earlier.stream()).toList();
                             var longer = new Found(all, true, found.header());
                             return withEarlier(keyspace, key, longer, endNanos);
                         });

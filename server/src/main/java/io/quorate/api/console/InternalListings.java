@@ -33,13 +33,17 @@ import java.util.concurrent.CompletionStage;
 /** Lists leases, locks and users through this node's public API, as JSON for the console. */
 public record InternalListings(InternalClient client) {
 
-    /** The most leases that the console shows. Each takes a call. */
+    /**
+     * The most leases that the console shows. Each one costs a separate {@code TimeToLive} call.
+     */
     private static final int LEASES_MAX = 100;
 
     /** Locks have no index, so the console looks for them among this many keys. */
     private static final int SEARCHED_KEYS_MAX = 1_000;
 
-    /** The first leases of a keyspace's group that the user may see. */
+    /**
+     * Lists, as JSON, up to {@link #LEASES_MAX} leases of a keyspace's group that the user may see.
+     */
     public CompletionStage<String> leases(String keyspace, ReadLevel level) {
         var request =
                 ListLeasesRequest.newBuilder().setContext(InternalKeyReader.now(keyspace, level));
@@ -63,7 +67,10 @@ public record InternalListings(InternalClient client) {
                         });
     }
 
-    /** A lease that has ended meanwhile, or that no leader can tell of, has no times. */
+    /**
+     * Fetches a lease's TTL and remaining time. Both are 0 if the call fails, for example because
+     * the lease has expired or the group has no leader.
+     */
     private CompletableFuture<LeaseResponse> timeToLive(String keyspace, long lease) {
         var request = TimeToLiveRequest.newBuilder().setLease(lease).build();
         return client.callIn(keyspace, LeasesGrpc.getTimeToLiveMethod(), request, List::getFirst)
@@ -111,7 +118,10 @@ public record InternalListings(InternalClient client) {
         return json.endList().end().toString();
     }
 
-    /** A place in a lock's queue is the key NAME/LEASE, attached to that lease. */
+    /**
+     * The name of the lock that a key holds or waits for; empty for other keys. A lock key has the
+     * form NAME/LEASE, with the lease id in hex, and is attached to that lease.
+     */
     private static Optional<ByteString> lockOf(KeyValue kv) {
         var suffix = ByteString.copyFromUtf8("/" + Long.toHexString(kv.getLease()));
         return Optional.of(kv.getKey())

@@ -16,7 +16,7 @@ public sealed interface CallRoute<Q, A> {
     /** A service of this node serves the call, such as {@code KvService.put} of one group. */
     record Local<Q, A>(ServerCallHandler<Q, A> service) implements CallRoute<Q, A> {}
 
-    /** This node follows in the call's group, and only the leader can serve the call. */
+    /** This node is a follower in the call's group, and only the leader can serve the call. */
     record Leader<Q, A>(GroupId group, Member leader) implements CallRoute<Q, A> {}
 
     /**

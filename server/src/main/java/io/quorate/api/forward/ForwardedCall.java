@@ -33,9 +33,10 @@ import java.util.function.Supplier;
  * Forwards one client's messages to the leader. Relays the leader's responses and refusals back
  * unchanged. Each side is read only as fast as the other takes messages. Runs on the event loop.
  *
- * <p>Responses count against this node's response budget. A large unary one waits at the leader
- * until there is room. A stream cannot wait there, because the leader sends a flow-control window
- * ahead. So a stream that only reads is ended when room is short, and its client resumes it.
+ * <p>Responses count against this node's response memory budget. A large unary response is not read
+ * from the leader until the budget has room. A stream's responses cannot be held back that way,
+ * because the leader sends up to a full flow-control window in advance. So a read-only stream is
+ * ended when the budget runs low, and its client resumes it.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -46,8 +47,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long STALL_MILLIS_MAX = 500;
 
     /**
-     * How long a large response waits for room. Its first part is buffered here meanwhile, so
-     * waiting responses alone could use the budget up.
+     * How long a large response may wait for room in the response budget. The wait is limited
+     * because the start of the response is already buffered here, so waiting responses alone could
+     * exhaust the budget.
      */
     private static final long ROOM_SECONDS_MAX = 20;
 
@@ -66,7 +68,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean hasEnded;
     private Optional<ScheduledFuture<?>> stallTimer = Optional.empty();
 
-    /** The room that is reserved for a large response, until it is passed on. */
+    /**
+     * The bytes of the response budget that are reserved for a large response, until the forwarded
+     * call ends.
+     */
     private long reservedBytes;
 
     /**
@@ -122,12 +127,18 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         return client.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
     }
 
-    /** Notes that the call changes nothing. Without a response, it then fails as "not done". */
+    /**
+     * Marks the call as read-only. If no response arrives, the call then fails as "not done" rather
+     * than "outcome unknown".
+     */
     void markAsRead() {
         isRead = true;
     }
 
-    /** Turns a redirect into "no leader", which every client retries. Moves make those common. */
+    /**
+     * Makes this call report a redirect from the replica as "no leader", an error that every client
+     * retries. Redirects are common while replicas are being moved.
+     */
     void hideRedirects() {
         hidesRedirects = true;
     }

@@ -29,13 +29,17 @@ public final class Forwarder {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The trailer by which a replica marks an error of etcd's API as its own answer. Such an error
-     * has no details, so the forwarding node would otherwise take it for a broken connection.
+     * The trailer that a replica adds to an etcd API error, to show that the error is a real
+     * response. etcd errors carry no error details, so the forwarding node would otherwise mistake
+     * one for a broken connection.
      */
     public static final Metadata.Key<String> ANSWERED =
             Metadata.Key.of("quorate-answered", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The client's headers that a replica needs, if this node has no replica of the group. */
+    /**
+     * The client's headers that are passed along when a call is forwarded to a replica of a placed
+     * group.
+     */
     private static final Set<Metadata.Key<?>> FOR_REPLICAS =
             Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);
 

@@ -111,7 +111,7 @@ public final class ForwardingChannels {
 
     /** Shuts the channels down, and lets the calls in flight finish. */
     public void close() {
-        open.values().forEach(old -> old.target().channel().shutdown());
+        open.values().forEach(cached -> cached.target().channel().shutdown());
         open.clear();
     }
 }

@@ -7,12 +7,15 @@ import io.grpc.Metadata;
 import java.util.Optional;
 
 /**
- * Tells a forwarding member the size of a large unary response. That member then leaves the
- * response at the replica until it has room for it.
+ * A response header that tells a forwarding member the size of a large unary response. The member
+ * then delays reading the response from the replica until its memory budget has room.
  */
 public final class LargeResponseHeader {
 
-    /** gRPC's largest flow-control window. A response within it may arrive unasked. */
+    /**
+     * Responses up to this size get no size header. It equals gRPC's largest flow-control window,
+     * so such a response may arrive in full before the receiver requests it.
+     */
     private static final int UNANNOUNCED_BYTES_MAX = 8 << 20;
 
     private static final Metadata.Key<String> KEY =

@@ -11,12 +11,18 @@ import java.util.concurrent.Executor;
  */
 public final class GroupExecutor implements Executor {
 
-    /** The most tasks of one group in the pool. The pool has a thread more, for other groups. */
+    /**
+     * The most tasks that one group may have in the pool. The pool has one more thread than this,
+     * so one group cannot occupy all threads.
+     */
     public static final int RUNNING_MAX = 2;
 
     private final Executor pool;
 
-    /** Bounded by the limit on open calls, because a call has one task at a time. */
+    /**
+     * Tasks not yet submitted to the pool. The limit on open calls bounds this queue, because each
+     * call has at most one task at a time.
+     */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private int running;

@@ -77,8 +77,9 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision of group 1 may belong to a deleted keyspace that had this name before. The
-     * name's high-water mark tells. A deletion before cluster version 10 has left none.
+     * Whether a revision of group 1 may belong to an earlier, deleted keyspace with the same name.
+     * This is decided by the revision high-water mark recorded for the name. Deletions before
+     * cluster version 10 recorded no mark.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);

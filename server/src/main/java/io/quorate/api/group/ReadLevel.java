@@ -25,8 +25,9 @@ public sealed interface ReadLevel {
     ReadLevel EVENTUAL = new Current(ReplicaInput.ReadLevel.EVENTUAL);
 
     /**
-     * Whether a transaction without writes, or a list of leases, is an eventual read. Their
-     * requests have no level, and only the etcd API sets this.
+     * Set to true to serve a read-only transaction or a lease listing as an eventual read from the
+     * local replica. Those requests have no consistency level field, so the etcd API passes the
+     * choice in the gRPC context. No other code sets this key.
      */
     Context.Key<Boolean> IS_LOCAL = Context.keyWithDefault("is-local", false);
 
@@ -158,7 +159,8 @@ public sealed interface ReadLevel {
         @Override
         public ReplicaInput.Request read(ReadCallback callback) {
             if (token.isNew()) return EVENTUAL.read(callback);
-            // This group may hold a deleted keyspace. A linearizable read makes the node catch up.
+            // The keyspace may have been deleted and recreated without this node
+            // knowing. A linearizable read makes the node catch up.
             if (mayBeRecreated) return LINEARIZABLE.read(callback);
             Floor floor = token.requiredFloor(guarantees);
             return new ReplicaInput.ReadSession(floor, waitNanosMax, new NoStateGuard(callback));

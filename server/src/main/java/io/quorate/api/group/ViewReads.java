@@ -22,7 +22,7 @@ import java.util.function.Function;
  * and takes a view (a snapshot of the store), which a thread pool then reads.
  *
  * @param pool runs the reads of views; must not be the event loop
- * @param ofNode the group's share of this node's open views and sorted ranges
+ * @param ofNode the group's share of this node's limits on open views and on sorted range reads
  */
 public record ViewReads(
         KeyspaceResolver names,

@@ -50,7 +50,8 @@ public record WriteSubmitter(
      */
     public <T> ReplicaInput.Write toInput(
             Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
-        // After a pause, the replica may take its turn before gRPC's timer ends the call.
+        // Check the deadline directly: after a process pause, the replica may process the write
+        // before gRPC's deadline timer has cancelled the call.
         Deadline deadline = Context.current().getDeadline();
         BooleanSupplier isWanted =
                 () ->

@@ -60,7 +60,9 @@ public final class GrpcServers {
      */
     private static final int PEER_CONNECTIONS_MAX = 4 * Members.MEMBERS_MAX;
 
-    /** The limit on a call's headers: the longest token, and 4 KiB for the others. */
+    /**
+     * The size limit on a call's headers: the longest auth token, plus 4 KiB for all other headers.
+     */
     private static final int METADATA_BYTES_MAX = AuthorizationHeader.TOKEN_BYTES_MAX + (4 << 10);
 
     /**

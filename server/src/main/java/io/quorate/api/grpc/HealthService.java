@@ -24,7 +24,7 @@ public final class HealthService {
         health.enterTerminalState();
     }
 
-    /** Sets whether this node knows a leader to work with. */
+    /** Sets whether this node knows a leader. Without one, the node reports {@code NOT_SERVING}. */
     public void setHasLeader(boolean hasLeader) {
         this.hasLeader = hasLeader;
         updateHealth();

@@ -156,7 +156,7 @@ final class PortServices {
     }
 
     /**
-     * Applies the limits for unauthenticated callers to etcd's API and to the multiplexer. These
+     * Applies the limits for unauthenticated callers to etcd's API and to the multiplexer. Both
      * read a request before the dispatcher authenticates its caller.
      */
     private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {

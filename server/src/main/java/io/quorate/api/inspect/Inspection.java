@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collects what was found in a data directory as a {@link DirectoryReport}, which describes each
- * fact. A fact that is never given stays unknown. Not thread-safe.
+ * Collects the findings of a data directory inspection into a {@link DirectoryReport}, whose proto
+ * file documents each field. A field that is never set means "unknown". Not thread-safe.
  */
 public final class Inspection {
 
@@ -64,7 +64,10 @@ public final class Inspection {
         report.setConfiguredNodeId(node.name());
     }
 
-    /** Adds an obstacle, unless the same part of the directory already has one of this kind. */
+    /**
+     * Records a problem that keeps the node from starting, unless one of the same kind is already
+     * recorded for the same file.
+     */
     public void obstacle(ObstacleKind kind, String file, String message) {
         var onWire = StartObstacleKind.valueOf("START_OBSTACLE_KIND_" + kind.name());
         for (StartObstacle known : report.getObstaclesList()) {
@@ -154,7 +157,9 @@ public final class Inspection {
             facts.setLastTerm(last.term()).setLastIndex(last.index()).setCommitIndex(commitIndex);
         }
 
-        /** Empty members count as unknown. */
+        /**
+         * Records the group's membership. An empty membership is left unset, which means "unknown".
+         */
         public void members(Members members) {
             if (members.isEmpty()) return;
             var all = facts.getMembersBuilder();
@@ -179,7 +184,10 @@ public final class Inspection {
         return DirectoryReportText.format(report());
     }
 
-    /** Lines for people: what is wrong, what that costs, and the next command. */
+    /**
+     * A human-readable summary: what is wrong, which data is at risk, and which command to run
+     * next.
+     */
     public String summary() {
         return InspectionSummary.of(report());
     }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells people what a report says: what is wrong, what that costs, and the next command. */
+/**
+ * Writes the human-readable summary of a report: what is wrong, which data is at risk, and which
+ * command to run next.
+ */
 final class InspectionSummary {
 
     private static final String ASK_DOCTOR =

@@ -14,6 +14,9 @@ public enum ObstacleKind {
     DAMAGED_STORE,
     FULL_DISK,
 
-    /** A node runs in the directory. No report has this kind, because none is written then. */
+    /**
+     * A running node is using the directory. This kind never appears in a report, because no report
+     * is written in that case.
+     */
     IN_USE
 }

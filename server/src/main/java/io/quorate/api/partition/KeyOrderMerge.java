@@ -19,19 +19,24 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Merges the partitions' keys in ascending order. It reads a few from each, and more from a
- * partition only when that has the next key. So its memory does not grow with the range, and a
- * limit bounds its work. Runs on the event loop.
+ * A k-way merge of the partitions' keys, in ascending order. It buffers a few keys from each
+ * partition, and refills a buffer only when that partition is next in key order. So memory use does
+ * not grow with the range, and the request's limit bounds the work. Runs on the event loop.
  */
 final class KeyOrderMerge {
 
     /** How much is read ahead, from all partitions together. */
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** The buffers and a page. */
+    /**
+     * The memory that one merge reserves, in MiB: the read-ahead buffers plus one response page.
+     */
     private static final int MEBIBYTES = 2;
 
-    /** A client that reads nothing for this long gives up its memory, and later reads again. */
+    /**
+     * If the client reads nothing for this long, the merge frees its buffers. It reads the dropped
+     * keys again when the client resumes.
+     */
     private static final long STALL_MILLIS_MAX = 1_000;
 
     private static final long MEMORY_RETRY_MILLIS = 50;
@@ -42,7 +47,10 @@ final class KeyOrderMerge {
         final long revision;
         final Deque<KeyValue> kvs = new ArrayDeque<>();
 
-        /** The first key in {@code kvs}. Without one: where the next read begins. */
+        /**
+         * The first key in {@code kvs}. If {@code kvs} is empty, the key at which the next read of
+         * this partition starts.
+         */
         ByteString next = ByteString.EMPTY;
 
         long keysPerRead;
@@ -79,7 +87,10 @@ final class KeyOrderMerge {
         this.left = parts.limit();
     }
 
-    /** Reads twice each partition's share of the limit, which is nearly always enough. */
+    /**
+     * Starts the merge. The first read asks each partition for twice its even share of the
+     * request's limit, which is nearly always enough to avoid a second read.
+     */
     void begin() {
         call.memory.hold(MEBIBYTES);
         call.onEnd(this::stopTimer);
@@ -153,12 +164,18 @@ final class KeyOrderMerge {
         sources.add(source);
     }
 
-    /** Whether this is a folder that another partition has too. */
+    /**
+     * Whether this key repeats the folder (common prefix) just added to the response. In a range
+     * with a delimiter, several partitions may return the same folder.
+     */
     private boolean isListed(ByteString key) {
         return key.equals(lastKey) && !parts.whole.getDelimiter().isEmpty();
     }
 
-    /** A value that is larger than a partition's buffer is read alone, when it is its turn. */
+    /**
+     * Refills a partition's buffer. If the partition's next value is too large for the buffer,
+     * reads only that one key.
+     */
     private void read(Source source) {
         isReading = true;
         source.keysPerRead = Math.min(BUFFER_BYTES, 2 * source.keysPerRead);

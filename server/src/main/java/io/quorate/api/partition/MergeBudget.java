@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A limit on what the calls across partitions hold at this node. One keyspace gets two thirds of it
- * at most, so it cannot shut the others out. Owned by the event loop.
+ * A node-wide limit on one resource (memory, or outstanding requests) used by calls that span
+ * partitions. One keyspace may use at most two thirds, so it cannot starve the others. Owned by the
+ * event loop.
  */
 final class MergeBudget {
 
@@ -19,25 +20,28 @@ final class MergeBudget {
     private final Map<GroupId, Integer> byKeyspace = new HashMap<>();
     private int held;
 
-    /** {@code name} is that of the limit in the error. */
+    /** {@code name} identifies this limit in the "overloaded" error. */
     MergeBudget(int max, String name, GrpcErrors errors) {
         this.max = max;
         this.name = name;
         this.errors = errors;
     }
 
-    /** What one call holds. */
+    /** The amount of this budget that one call has reserved. */
     final class Claim {
 
         private final GroupId keyspace;
         private int amount;
 
-        /** A keyspace is named by its first group. */
+        /** {@code keyspace} identifies the call's keyspace by the group of its first partition. */
         Claim(GroupId keyspace) {
             this.keyspace = keyspace;
         }
 
-        /** Sets what the call holds, unless that is more than is left. */
+        /**
+         * Changes the call's reservation to {@code wanted}. Returns false, and changes nothing, if
+         * that would exceed the node's or the keyspace's limit.
+         */
         boolean tryHold(int wanted) {
             int more = wanted - amount;
             if (more == 0) return true;
@@ -50,7 +54,9 @@ final class MergeBudget {
             return true;
         }
 
-        /** Sets what the call holds, or throws a gRPC error. */
+        /**
+         * Like {@link #tryHold}, but throws a gRPC "overloaded" error instead of returning false.
+         */
         void hold(int wanted) {
             if (!tryHold(wanted)) throw errors.of(new Failure.Overloaded(name));
         }

@@ -17,12 +17,17 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.List;
 
-/** The calls with one response that go to all partitions, and whose results are added up. */
+/**
+ * Serves the unary calls that go to all partitions of a keyspace, and sums the partitions' results.
+ */
 final class MergedCalls {
 
     private MergedCalls() {}
 
-    /** Deletes a range. Each partition gets the session's token from the one before it. */
+    /**
+     * Deletes a range, one partition at a time. The session token from each partition's response is
+     * passed to the next, so the final token covers all the deletes.
+     */
     static void delete(
             SplitCall<DeleteResponse> call, PartitionedKeyspace keyspace, DeleteRequest request) {
         if (request.getContext().hasFence()) throw KeyspaceErrors.fenceInOtherPartition();
@@ -96,8 +101,9 @@ final class MergedCalls {
     }
 
     /**
-     * The header has the sum of the revisions. A released client's cache takes it for that of its
-     * partition, and must not believe too early that it has caught up.
+     * Adds up the partitions' descriptions. The header's revision is the sum of all their
+     * revisions. An older client's cache reads it as the revision of the cache's own partition, and
+     * a lower value could make the cache believe too early that it has caught up.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {
@@ -109,13 +115,13 @@ final class MergedCalls {
                 WireKeys.sum(parts.stream().map(KeyspaceResponse::getKeyspace).toList())
                         .setPartitioning(keyspace.partitioner().toWire());
         for (KeyspaceResponse part : parts) {
-            Keyspace eachKeyspace = part.getKeyspace();
+            Keyspace partition = part.getKeyspace();
             long revision = part.getHeader().getRevision();
             header.setRevision(header.getRevision() + revision);
             all.addPartitionsBuilder()
-                    .setGroup(eachKeyspace.getGroup())
-                    .setKeys(eachKeyspace.getKeys())
-                    .setBytes(eachKeyspace.getBytes())
+                    .setGroup(partition.getGroup())
+                    .setKeys(partition.getKeys())
+                    .setBytes(partition.getBytes())
                     .setRevision(revision);
         }
         return KeyspaceResponse.newBuilder().setHeader(header).setKeyspace(all).build();

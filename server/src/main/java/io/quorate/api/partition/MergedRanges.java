@@ -11,7 +11,10 @@ import io.quorate.v1.RangeSort;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Checks a range across partitions, and begins its merge. Runs on the event loop. */
+/**
+ * Validates a range read that spans partitions, and starts the matching kind of merge. Runs on the
+ * event loop.
+ */
 final class MergedRanges {
 
     /** The size of a page, in bytes of keys and values. */

@@ -17,9 +17,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One watch of several partitions. It passes on each partition's responses as they come, and adds
- * the token from which a new watch can go on. It holds no events, so a slow client pauses the
- * partitions' watches. Runs on the event loop.
+ * Merges the watches of several partitions into one stream. It relays each partition's responses as
+ * they arrive, and adds a token from which a new watch can resume. It buffers no events, so a slow
+ * client pauses the partitions' watches. Runs on the event loop.
  */
 final class MergedWatch {
 
@@ -30,10 +30,16 @@ final class MergedWatch {
     /** The revision up to which the client has all changes of each partition. */
     private final SortedMap<GroupId, Long> through = new TreeMap<>();
 
-    /** The partitions that have responded since all of them last had. */
+    /**
+     * The partitions that have responded in the current round. The set is cleared once every
+     * partition has responded.
+     */
     private final Set<GroupId> heard = new HashSet<>();
 
-    /** The partitions whose last response had events. The client may hold some of them back. */
+    /**
+     * The partitions whose last response had events. Their next response is relayed even if it is
+     * empty, because the client may be holding events back until their revision is complete.
+     */
     private final Set<GroupId> hadEvents = new HashSet<>();
 
     MergedWatch(SplitCall<WatchResponse> call, PartitionedKeyspace keyspace, WatchRequest request) {
@@ -42,7 +48,10 @@ final class MergedWatch {
         this.request = request;
     }
 
-    /** Finds each partition's revision before it opens any watch, so that every token is whole. */
+    /**
+     * Starts the watch. It determines every partition's start revision before opening any
+     * partition's watch, so that each resume token covers all partitions.
+     */
     void begin(List<GroupId> groups) {
         if (request.getFromRevision() != 0)
             throw KeyspaceErrors.needsOneGroup(
@@ -87,6 +96,8 @@ final class MergedWatch {
         boolean isMark = !hadEvents.remove(group) && response.getEventsCount() == 0;
         if (response.getEventsCount() > 0) hadEvents.add(group);
         heard.add(group);
+        // A progress notification (a response without events) tells the client that the whole
+        // watch is up to date. So drop it unless every partition has responded in this round.
         if (heard.size() == through.size()) heard.clear();
         else if (isMark) return;
         WatchResponse.Builder next = response.toBuilder();

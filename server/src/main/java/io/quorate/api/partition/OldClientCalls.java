@@ -24,20 +24,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves the calls that a client before 0.4.0 would get wrong, because it takes partition 0 for the
- * whole keyspace. The client of 0.4.0 sends the same requests and means one partition, so each call
- * must be right for both, or fail. Later clients set {@code knows_partitions}. Runs on the event
- * loop.
+ * Handles calls whose results a client before 0.4.0 would misread, because that client treats
+ * partition 0 as the whole keyspace. The 0.4.0 client sends identical requests but means only one
+ * partition. So each response must be correct under both readings, or the call must fail. Later
+ * clients set {@code knows_partitions}. Runs on the event loop.
  */
 final class OldClientCalls {
 
-    /** How long a get waits before it asks a replica again that lacks the first revision. */
+    /**
+     * The delay before a get is retried, if the replica has not yet applied the skip to revision 1.
+     */
     private static final long RETRY_MILLIS = 25;
 
     /** The groups that are known to be past revision 0, by their numbers. */
     private final BitSet withRevision = new BitSet();
 
-    /** What serves a request that names this group; empty if it is served like any other. */
+    /**
+     * The special handler for an old client's request to this group; empty if the request needs no
+     * special handling.
+     */
     <A> Optional<Consumer<SplitCall<A>>> handler(
             PartitionedKeyspace keyspace, GroupId group, Object request) {
         boolean isFirst = group.equals(keyspace.first());
@@ -58,7 +63,11 @@ final class OldClientCalls {
         return keyspace.group(keyspace.partitioner().ofKey(get.getKey()));
     }
 
-    /** An eventual read may show the empty past of every partition, and must not need a leader. */
+    /**
+     * Whether an old client's get might return revision 0, and so needs special handling. Eventual
+     * reads are exempt: they may return a stale, empty state anyway, and must work without a
+     * leader.
+     */
     private boolean mayShowRevisionZero(PartitionedKeyspace keyspace, GetRequest get) {
         return !get.getContext().getKnowsPartitions()
                 && get.getContext().getLevel() != ConsistencyLevel.EVENTUAL
@@ -66,9 +75,10 @@ final class OldClientCalls {
     }
 
     /**
-     * Reads a key at a revision above 0, which an old kvctl would take for a keyspace without keys.
-     * A made-up revision would make a later watch miss a change. So a partition that was never
-     * written skips to revision 1. That does nothing if a write has come first.
+     * Serves a get so that its response has a revision above 0, because an old kvctl takes revision
+     * 0 to mean an empty keyspace. Faking the revision would make a later watch miss a change. So a
+     * partition that was never written is really advanced to revision 1. That skip has no effect if
+     * a write comes first.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
         var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();
@@ -103,7 +113,10 @@ final class OldClientCalls {
         call.read(group, KvGrpc.getGetMethod(), part.build(), respond, atZero);
     }
 
-    /** Responds with the worst comparison of all partitions, or else with that of partition 0. */
+    /**
+     * Compares the digests in every partition, and responds with the worst verdict. If all verdicts
+     * are equal, responds with the result of partition 0.
+     */
     private static void compareAll(
             SplitCall<CompareDigestsResponse> call, PartitionedKeyspace keyspace) {
         var part = CompareDigestsRequest.newBuilder().setKnowsPartitions(true).build();
@@ -116,7 +129,10 @@ final class OldClientCalls {
                 parts -> call.finish(Collections.max(parts, severity)));
     }
 
-    /** Responds with the leases of partition 0, if those are all leases of the keyspace. */
+    /**
+     * Responds with the leases of partition 0. Fails the call as ambiguous if any other partition
+     * has leases.
+     */
     private static void listLeases(
             SplitCall<ListLeasesResponse> call,
             PartitionedKeyspace keyspace,

@@ -12,12 +12,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Describes a keyspace that began above revision 0 to a Java client before 0.5.0. Its kvctl takes
- * any revision for a history, and then refuses to import with revisions. So until the first write
- * the response has revision 0, as it had from 0.4.0.
+ * Answers a describe request from a Java client before 0.5.0, for a keyspace whose revisions
+ * started above 0. That release's kvctl assumes that a keyspace with a nonzero revision has been
+ * written to, and refuses to import into it with revisions. So until the first write, the response
+ * reports revision 0, as a 0.4.0 server does.
  *
- * <p>Only a request to group 1 without a context is served so. A lookup of a route has a context,
- * and a cache, which takes a lower revision for lost writes, asks the keyspace's own group.
+ * <p>This applies only to requests that go to group 1 and have no request context. Other describe
+ * requests get the true revision: a client's route lookup has a context, and a client's cache asks
+ * the keyspace's own group. The cache would interpret a lower revision as lost writes.
  */
 record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest request) {
 
@@ -33,7 +35,10 @@ record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest re
                 .filter(location -> !location.isLost());
     }
 
-    /** Reads in group 1 first, because this node may not know yet that the name is used again. */
+    /**
+     * Serves the call after a linearizable read in group 1, because this node may not know yet that
+     * the keyspace was deleted and recreated under the same name.
+     */
     void serve(SplitCall<KeyspaceResponse> call) {
         var any = DescribeKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).build();
         call.askAsNode(GroupId.FIRST, KeyspacesGrpc.getDescribeMethod(), any, _ -> relay(call));

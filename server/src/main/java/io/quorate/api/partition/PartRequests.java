@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Builds the requests by which a range across partitions reads each of them. */
+/** Builds the per-partition requests for a range read that spans partitions. */
 final class PartRequests {
 
     final RangeRequest whole;
     private final PartitionedKeyspace keyspace;
 
-    /** The revisions at which the client wants the range; empty if it wants the present. */
+    /**
+     * The revision at which to read each partition, from the client's token; empty to read the
+     * latest state.
+     */
     private final SortedMap<GroupId, Long> given;
 
     PartRequests(PartitionedKeyspace keyspace, RangeRequest whole) {
@@ -41,7 +44,10 @@ final class PartRequests {
         return Requests.limit(whole.getLimit());
     }
 
-    /** The first request to a partition, which fixes its revision. */
+    /**
+     * The first request to a partition. Its response determines the revision for all later reads of
+     * that partition.
+     */
     RangeRequest.Builder first(GroupId group) {
         return given.isEmpty()
                 ? whole.toBuilder()
@@ -62,7 +68,10 @@ final class PartRequests {
                                 .setAtRevision(revision));
     }
 
-    /** The header of all pages, from those of the first responses. */
+    /**
+     * The header for every page of the merged response, built from the headers of the partitions'
+     * first responses.
+     */
     ResponseHeader header(List<ResponseHeader> firsts) {
         if (given.isEmpty()) return keyspace.headerOfRead(whole.getContext(), firsts);
         long epoch = firsts.stream().mapToLong(ResponseHeader::getEpoch).max().orElse(0);

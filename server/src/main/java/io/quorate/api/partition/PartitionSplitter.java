@@ -49,18 +49,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the partitions that hold a call's keys, and splits the call among them. A call may name the
- * group of any partition, so no client can misplace a key, or read one partition by mistake. Runs
- * on the event loop.
+ * Finds the partitions that hold a call's keys, and splits the call among them. The keys decide the
+ * route, whichever partition's group the call names. So a client cannot write a key to the wrong
+ * partition, or read only one partition by mistake. Runs on the event loop.
  */
 public final class PartitionSplitter implements CallSplitter {
 
-    /** The memory of all ranges that this node merges. */
+    /** The memory limit, in MiB, for all cross-partition range reads that this node is merging. */
     private static final int MERGE_MEBIBYTES_MAX = 48;
 
     /**
-     * The most requests to partitions that calls may send all at once. It is a fifth of the node's
-     * limit on requests, so that they leave room for calls with one key.
+     * The most per-partition requests that all fan-out calls together may have outstanding. This is
+     * a fifth of the node's limit on requests, which leaves room for single-key calls.
      */
     private static final int PARTS_MAX = 4_096;
 
@@ -196,7 +196,8 @@ public final class PartitionSplitter implements CallSplitter {
         Optional<Consumer<SplitCall<A>>> ofOldClient = oldClients.handler(keyspace, group, request);
         if (ofOldClient.isPresent())
             return Optional.of(new Plan<>(keyspace.first(), ofOldClient.get()));
-        // A part of a merged range has its own partition's revision, so no other may serve it.
+        // Do not reroute one partition's part of a merged range read: the revision in the request
+        // is valid only in that partition.
         if (request instanceof RangeRequest && context.getInPartition()) return Optional.empty();
         BitSet partitions = keyspace.partitioner().ofRequest(request);
         List<GroupId> groups = keyspace.groups(partitions);
@@ -216,14 +217,20 @@ public final class PartitionSplitter implements CallSplitter {
         return Optional.of(new Plan<>(keyspace.first(), merge.get()));
     }
 
-    /** A released client would take one partition's revision for that of all. */
+    /**
+     * Throws a gRPC error unless the client has set {@code knows_partitions}. An older client would
+     * mistake one partition's revision for a revision of the whole keyspace.
+     */
     private static void requireKnowledge(RequestContext context, String what) {
         if (!context.getKnowsPartitions())
             throw KeyspaceErrors.needsOneGroup(
                     what, "use a client of release 0.4.0 or later, or set knows_partitions");
     }
 
-    /** What serves a request in several partitions; empty if its kind cannot be merged. */
+    /**
+     * The handler that sends a request to several partitions and merges their responses; empty if
+     * this type of request cannot be merged.
+     */
     private <A> Optional<Consumer<SplitCall<A>>> merge(
             PartitionedKeyspace keyspace, List<GroupId> groups, Object request) {
         return switch (request) {
@@ -261,7 +268,10 @@ public final class PartitionSplitter implements CallSplitter {
         };
     }
 
-    /** The lowest group of a transaction; empty if it has no part in a partitioned keyspace. */
+    /**
+     * The group that coordinates a cross-group transaction, which is the lowest-numbered group
+     * involved. Empty if the transaction touches no partitioned keyspace.
+     */
     private Optional<GroupId> coordinator(MultiTxnRequest txn) {
         if (txn.getPartsCount() > Limits.TXN_TOTAL_MAX) return Optional.empty();
         var groups = new TreeSet<GroupId>();
@@ -283,7 +293,10 @@ public final class PartitionSplitter implements CallSplitter {
         return isPartitioned ? groups.stream().findFirst() : Optional.empty();
     }
 
-    /** The plan that passes a whole call to another group; empty if it is there already. */
+    /**
+     * A plan that relays the whole call to the group {@code wanted}; empty if the call already
+     * names that group.
+     */
     private <Q, A> Optional<Plan<A>> passed(
             GroupId named, GroupId wanted, MethodDescriptor<Q, A> method, Q request) {
         if (named.equals(wanted)) return Optional.empty();
@@ -292,7 +305,10 @@ public final class PartitionSplitter implements CallSplitter {
                 new Plan<>(wanted, split -> split.relay(wanted, method, request, split::send)));
     }
 
-    /** A client is registered with one group, so no other can tell that a write is repeated. */
+    /**
+     * Throws a gRPC error for an exactly-once write, which must not be rerouted. Its client id is
+     * registered in only one group, so another group could not detect a duplicate.
+     */
     static void requireUnnumbered(RequestContext context) {
         if (context.getClientId() != 0)
             throw ApiError.UNSUPPORTED.notDone(

@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The groups of a partitioned keyspace, and the headers of responses that come from several.
+ * Maps a keyspace's partitions to their groups, and builds the headers of responses that are merged
+ * from several partitions.
  *
  * @param first the group of partition 0
  */
@@ -48,7 +49,10 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
         return whole.toBuilder().setInPartition(true).clearRevisions();
     }
 
-    /** A header without a revision, because no single one stands for all partitions. */
+    /**
+     * A response header without a revision, because each partition numbers its revisions
+     * separately.
+     */
     ResponseHeader.Builder header(long epoch) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
@@ -81,8 +85,10 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
     }
 
     /**
-     * Gives a header the lowest revision above 0 of any partition, and that partition's group. An
-     * old client takes revision 0 for a keyspace without keys. Its session can trust this pair.
+     * For a client that does not know about partitions, sets the header's revision to the lowest
+     * nonzero revision of any partition, and the header's group to that partition's. Such a client
+     * would take revision 0 to mean an empty keyspace. The revision really belongs to that group,
+     * so the client's session can safely record the pair.
      */
     private static void nameLowestRevision(
             ResponseHeader.Builder header, List<ResponseHeader> parts) {

@@ -23,12 +23,13 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Merges a range in another order than the keys' ascending one. It reads one partition after the
- * other, and keeps the first keys up to the limit. So it has the bound of any sorted range.
+ * Merges a range read that is sorted other than by ascending key. It reads the partitions one at a
+ * time, and keeps only the top keys up to the request's limit. The kept keys are subject to the
+ * same size limit as any sorted range, {@link Limits#SORTED_BYTES_MAX}.
  */
 final class SortedMerge {
 
-    /** What a kept key takes beside its bytes. */
+    /** The estimated memory overhead of each kept entry, on top of its key and value bytes. */
     private static final int ENTRY_BYTES = 128;
 
     private final SplitCall<RangeResponse> call;

@@ -29,12 +29,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * One client's call, and its parts in the partitions. The first failure of a part ends them all, so
- * the client never takes the answer of some for that of all. Runs on the event loop.
+ * A client call that is split into one inner call (a part) per partition. If any part fails, the
+ * whole call fails and the other parts are cancelled, so the client never mistakes a partial result
+ * for a complete one. Runs on the event loop.
  */
 final class SplitCall<A> {
 
-    /** The memory of the call, in MiB. It is freed however the call ends. */
+    /** The call's reservation of merge memory, in MiB. It is released however the call ends. */
     final MergeBudget.Claim memory;
 
     private final MergeBudget.Claim parts;
@@ -100,7 +101,10 @@ final class SplitCall<A> {
         return loop.schedule(ifOpen, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Reads a part's responses only as fast as the client reads. Its end ends the call. */
+    /**
+     * Sends a request to one group, and reads the responses only as fast as the client reads. When
+     * that inner call ends, the client's call ends too.
+     */
     <Q> void relay(GroupId group, MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         start(
                 context,
@@ -120,7 +124,10 @@ final class SplitCall<A> {
         start(context, group, method, request, new Part<>(each, () -> true, then, this::fail));
     }
 
-    /** Asks for one response on the node's own behalf, which needs no right of the caller. */
+    /**
+     * Makes a unary call to a group on the node's own behalf, so the client needs no permission for
+     * it.
+     */
     <Q, R> void askAsNode(
             GroupId group, MethodDescriptor<Q, R> method, Q request, Consumer<R> then) {
         var part = new Part<>(then, () -> true, () -> {}, this::fail);
@@ -128,8 +135,8 @@ final class SplitCall<A> {
     }
 
     /**
-     * Asks all groups at once for one response each, which {@code then} gets in their order. Throws
-     * a gRPC error if the node has too many such requests.
+     * Makes a unary call to each group in parallel, and passes the responses to {@code then} in
+     * group order. Throws a gRPC error if the node has too many such requests outstanding.
      */
     <Q, R> void askAll(
             List<GroupId> groups,
@@ -155,9 +162,10 @@ final class SplitCall<A> {
     }
 
     /**
-     * Makes a change in one group after the other.
+     * Sends a write to each group in turn, and responds with the merged results. This is not
+     * atomic: a failure after some partition has changed is reported as an unknown outcome.
      *
-     * @param request gets the group, and the responses so far
+     * @param request builds a group's request from the group's id and the responses so far
      * @param isChange whether a response says that its partition has changed
      */
     <Q> void changeAll(
