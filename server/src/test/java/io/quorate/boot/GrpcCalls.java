@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Builds requests for whole nodes, sends them with plain gRPC, and checks their refusals. */
-final class GrpcCalls {
+public final class GrpcCalls {
 
     private static final Set<ErrorReason> TRANSIENT =
             EnumSet.of(
@@ -50,13 +50,13 @@ final class GrpcCalls {
                     ErrorReason.TOO_FEW_REPLICAS);
 
     /** A call that may be refused. */
-    interface Call<T> {
+    public interface Call<T> {
         T make() throws Exception;
     }
 
     private GrpcCalls() {}
 
-    static Channel with(Channel channel, String header, Object value) {
+    public static Channel with(Channel channel, String header, Object value) {
         var headers = new Metadata();
         headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value.toString());
         return ClientInterceptors.intercept(
@@ -64,22 +64,24 @@ final class GrpcCalls {
     }
 
     /** Adds an API key or a token to each call. */
-    static Channel withSecret(Channel channel, String secret) {
+    public static Channel withSecret(Channel channel, String secret) {
         return with(channel, "authorization", AuthorizationHeader.text(secret));
     }
 
-    static CreateKeyspaceRequest.Builder keyspace(String name) {
+    public static CreateKeyspaceRequest.Builder keyspace(String name) {
         return CreateKeyspaceRequest.newBuilder().setName(name);
     }
 
-    static String signIn(Channel member, String user, String password) throws StatusException {
+    public static String signIn(Channel member, String user, String password)
+            throws StatusException {
         return AuthGrpc.newBlockingV2Stub(member)
                 .signIn(SignInRequest.newBuilder().setUser(user).setPassword(password).build())
                 .getToken();
     }
 
     /** Sends the headers of a call at once. gRPC would keep those of a unary one until its end. */
-    static <Q, A> BlockingClientCall<Q, A> begin(Channel channel, MethodDescriptor<Q, A> method) {
+    public static <Q, A> BlockingClientCall<Q, A> begin(
+            Channel channel, MethodDescriptor<Q, A> method) {
         return begin(channel, method, CallOptions.DEFAULT);
     }
 
@@ -90,7 +92,7 @@ final class GrpcCalls {
     }
 
     /** Sends the only request of a call of any method. The caller reads the responses. */
-    static <Q, A> BlockingClientCall<Q, A> send(
+    public static <Q, A> BlockingClientCall<Q, A> send(
             Channel channel, MethodDescriptor<Q, A> method, Message request, CallOptions options)
             throws StatusException, InterruptedException {
         var call = begin(channel, method, options);
@@ -100,18 +102,18 @@ final class GrpcCalls {
         return call;
     }
 
-    static Message emptyRequest(MethodDescriptor<?, ?> method) {
+    public static Message emptyRequest(MethodDescriptor<?, ?> method) {
         return (Message)
                 ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
     }
 
     /** A right without limits. */
-    static RoleGrant right(Right right) {
+    public static RoleGrant right(Right right) {
         boolean isOfKeys = right.getNumber() <= Right.RIGHT_LOCK_VALUE;
         return RoleGrant.newBuilder().setRight(right).setKeyspace(isOfKeys ? "*" : "").build();
     }
 
-    static RoleGrant onKey(Right right, String keyspace, String key) {
+    public static RoleGrant onKey(Right right, String keyspace, String key) {
         return RoleGrant.newBuilder()
                 .setRight(right)
                 .setKeyspace(keyspace)
@@ -120,27 +122,27 @@ final class GrpcCalls {
                 .build();
     }
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    static RequestContext.Builder in(String keyspace) {
+    public static RequestContext.Builder in(String keyspace) {
         return RequestContext.newBuilder().setKeyspace(keyspace);
     }
 
-    static PutRequest.Builder put(String keyspace, String key) {
+    public static PutRequest.Builder put(String keyspace, String key) {
         return PutRequest.newBuilder()
                 .setContext(in(keyspace))
                 .setKey(bytes(key))
                 .setValue(bytes("value"));
     }
 
-    static GetRequest.Builder get(String keyspace, String key) {
+    public static GetRequest.Builder get(String keyspace, String key) {
         return GetRequest.newBuilder().setContext(in(keyspace)).setKey(bytes(key));
     }
 
     /** Repeats a call while the cluster has no leader for it. */
-    static <T> T done(Call<T> call) throws Exception {
+    public static <T> T done(Call<T> call) throws Exception {
         List<T> result = new ArrayList<>();
         Await.until(
                 "the call is answered",
@@ -156,12 +158,12 @@ final class GrpcCalls {
     }
 
     /** The refusal of a call, after those that are transient. */
-    static StatusException refusal(Call<?> call) {
+    public static StatusException refusal(Call<?> call) {
         return assertThrows(StatusException.class, () -> done(call));
     }
 
     /** Why a call is refused; unspecified if it is not. */
-    static ErrorReason reason(Call<?> call) throws Exception {
+    public static ErrorReason reason(Call<?> call) throws Exception {
         try {
             done(call);
             return ErrorReason.ERROR_REASON_UNSPECIFIED;
@@ -170,15 +172,15 @@ final class GrpcCalls {
         }
     }
 
-    static void assertDenied(Call<?> call) {
+    public static void assertDenied(Call<?> call) {
         assertRefused(Status.Code.PERMISSION_DENIED, ErrorReason.PERMISSION_DENIED, call);
     }
 
-    static void assertUnauthenticated(Call<?> call) {
+    public static void assertUnauthenticated(Call<?> call) {
         assertRefused(Status.Code.UNAUTHENTICATED, ErrorReason.UNAUTHENTICATED, call);
     }
 
-    static void assertRefused(Status.Code code, ErrorReason reason, Call<?> call) {
+    public static void assertRefused(Status.Code code, ErrorReason reason, Call<?> call) {
         StatusException refusal = refusal(call);
         assertEquals(code, refusal.getStatus().getCode(), refusal::toString);
         assertEquals(
@@ -189,7 +191,7 @@ final class GrpcCalls {
                 detail(refusal));
     }
 
-    static ErrorDetail detail(StatusException refusal) {
+    public static ErrorDetail detail(StatusException refusal) {
         com.google.rpc.Status status = StatusProto.fromThrowable(refusal);
         if (status == null) throw new AssertionError("a refusal without details", refusal);
         try {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Counts the most work that an event loop does before it returns to its sockets and timers. Work is
  * the bytes that its thread allocates: each row, key and operation adds some, on any machine.
  */
-final class LoopWork implements AutoCloseable {
+public final class LoopWork implements AutoCloseable {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -21,7 +21,7 @@ final class LoopWork implements AutoCloseable {
     private long allocated;
     private long most;
 
-    LoopWork(EventLoop loop) {
+    public LoopWork(EventLoop loop) {
         this.loop = loop;
         loop.execute(() -> allocated = THREADS.getCurrentThreadAllocatedBytes());
         timer = loop.scheduleWithFixedDelay(this::count, 0, 200, TimeUnit.MICROSECONDS);
@@ -34,7 +34,7 @@ final class LoopWork implements AutoCloseable {
     }
 
     /** The work of the longest pass so far, in MiB. */
-    long longestPass() {
+    public long longestPass() {
         return loop.submit(
                         () -> {
                             count();

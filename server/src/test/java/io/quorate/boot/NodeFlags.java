@@ -22,7 +22,7 @@ public final class NodeFlags {
      *
      * @param others each is the address of another first member
      */
-    static List<String> of(Path directory, String... others) {
+    public static List<String> of(Path directory, String... others) {
         var cluster = new StringBuilder("n1=" + freeAddress());
         for (int i = 0; i < others.length; i++) {
             cluster.append(",n").append(i + 2).append('=').append(others[i]);

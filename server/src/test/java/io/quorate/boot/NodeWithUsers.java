@@ -19,18 +19,18 @@ import java.net.Socket;
 import java.nio.file.Path;
 
 /** One whole node in plain text on loopback, with users on. Anonymous has its first role. */
-final class NodeWithUsers implements AutoCloseable {
+public final class NodeWithUsers implements AutoCloseable {
 
-    static final String ROOT_PASSWORD = "first of root";
+    public static final String ROOT_PASSWORD = "first of root";
 
     /** What came back for an HTTP request. */
-    record Reply(int status, String head, String body) {}
+    public record Reply(int status, String head, String body) {}
 
     private final TestNodes nodes;
     private Channel shared;
     private String rootKey;
 
-    NodeWithUsers(Path directory, String... more) throws Exception {
+    public NodeWithUsers(Path directory, String... more) throws Exception {
         nodes = new TestNodes(directory, 1);
         start(more);
         var enable = EnableAuthRequest.newBuilder().setRootPassword(ROOT_PASSWORD).build();
@@ -50,33 +50,33 @@ final class NodeWithUsers implements AutoCloseable {
         Await.until("the node is ready", () -> get("/readyz", "").status() == 200);
     }
 
-    void restart(String... more) throws Exception {
+    public void restart(String... more) throws Exception {
         close();
         start(more);
     }
 
     /** A connection of its own. */
-    ManagedChannel connect() {
+    public ManagedChannel connect() {
         return nodes.plain(nodes.clientPort(1));
     }
 
-    EventLoop eventLoop() {
+    public EventLoop eventLoop() {
         return nodes.eventLoop(1);
     }
 
-    String address() {
+    public String address() {
         return nodes.clientPort(1).toString();
     }
 
-    Channel anonymous() {
+    public Channel anonymous() {
         return shared;
     }
 
-    Channel as(String secret) {
+    public Channel as(String secret) {
         return GrpcCalls.withSecret(shared, secret);
     }
 
-    String rootKey() {
+    public String rootKey() {
         return rootKey;
     }
 
@@ -84,21 +84,21 @@ final class NodeWithUsers implements AutoCloseable {
         return new UserAdmin(as(rootKey));
     }
 
-    UsersGrpc.UsersBlockingV2Stub users() {
+    public UsersGrpc.UsersBlockingV2Stub users() {
         return admin().users();
     }
 
     /** Adds a user with a role of its own name, and returns its API key. */
-    String add(String name, RoleGrant... grants) throws Exception {
+    public String add(String name, RoleGrant... grants) throws Exception {
         return admin().add(name, grants);
     }
 
-    void revokeRole(String user, String role) throws Exception {
+    public void revokeRole(String user, String role) throws Exception {
         admin().revokeRole(user, role);
     }
 
     /** Sends a request as the console's page does. An empty secret is none. */
-    Socket send(String from, String line, String secret, String body) throws IOException {
+    public Socket send(String from, String line, String secret, String body) throws IOException {
         Address to = nodes.config(1).addresses().httpListen();
         var socket = new Socket(to.host(), to.port(), InetAddress.getByName(from), 0);
         String head =
@@ -113,7 +113,7 @@ final class NodeWithUsers implements AutoCloseable {
         return socket;
     }
 
-    Reply http(String from, String line, String secret, String body) throws IOException {
+    public Reply http(String from, String line, String secret, String body) throws IOException {
         try (Socket socket = send(from, line, secret, body)) {
             String[] parts =
                     new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
@@ -121,15 +121,15 @@ final class NodeWithUsers implements AutoCloseable {
         }
     }
 
-    Reply get(String path, String secret) throws IOException {
+    public Reply get(String path, String secret) throws IOException {
         return http("127.0.0.1", "GET " + path, secret, "");
     }
 
-    double metric(String series) throws IOException {
+    public double metric(String series) throws IOException {
         return TestNodes.valueOf(series, get("/metrics", rootKey).body()).orElseThrow();
     }
 
-    double refusals(String reason) throws IOException {
+    public double refusals(String reason) throws IOException {
         return metric("auth_refusals_total{reason=\"" + reason + "\"}");
     }
 

@@ -47,9 +47,9 @@ import java.util.regex.Pattern;
  * Every call that a node serves, by gRPC and by HTTP. The lists come from the node, its code and
  * its OpenAPI file, so a new call is among them. Thread-safe.
  */
-final class ServedCalls implements AutoCloseable {
+public final class ServedCalls implements AutoCloseable {
 
-    static final String TIMED_OUT = "DEADLINE_EXCEEDED";
+    public static final String TIMED_OUT = "DEADLINE_EXCEEDED";
 
     private static final Path PAGES = Path.of("src/main/java/io/quorate/adapter/http");
     private static final Pattern PAGE = Pattern.compile("\"(/[a-z/-]*)\"");
@@ -65,39 +65,39 @@ final class ServedCalls implements AutoCloseable {
      * @param headers gRPC's headers, besides the credential
      * @param timeout after which the call ends with what it has got
      */
-    record Target(
+    public record Target(
             Ports ports,
             String secret,
             String name,
             Map<String, String> headers,
             Duration timeout) {
 
-        Target(Ports ports, String secret, String name, Map<String, String> headers) {
+        public Target(Ports ports, String secret, String name, Map<String, String> headers) {
             this(ports, secret, name, headers, Duration.ofMinutes(1));
         }
 
-        Target within(Duration shorter) {
+        public Target within(Duration shorter) {
             return new Target(ports, secret, name, headers, shorter);
         }
     }
 
     /** A port for clients, with a connection to it, and the node's HTTP port. */
-    record Ports(Address clients, Channel channel, Address pages) {}
+    public record Ports(Address clients, Channel channel, Address pages) {}
 
     /**
      * @param code gRPC's code or HTTP's status
      * @param text all that came back: headers, responses, error and trailers
      */
-    record Reply(String code, String text) {}
+    public record Reply(String code, String text) {}
 
-    interface Sender {
+    public interface Sender {
         Reply send(Target target) throws Exception;
     }
 
     /**
      * @param takesName whether the request names a keyspace, a user or a role
      */
-    record Call(String name, boolean takesName, Sender sender) {}
+    public record Call(String name, boolean takesName, Sender sender) {}
 
     private final HttpClient http =
             HttpClient.newBuilder()
@@ -106,14 +106,14 @@ final class ServedCalls implements AutoCloseable {
                     .build();
     private final List<Call> all = new ArrayList<>();
 
-    ServedCalls(Channel node) throws Exception {
+    public ServedCalls(Channel node) throws Exception {
         addGrpc(node);
         addEtcdJson();
         addKeyRoutes();
         addPages();
     }
 
-    List<Call> all() {
+    public List<Call> all() {
         return all;
     }
 

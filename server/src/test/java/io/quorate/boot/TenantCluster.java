@@ -49,35 +49,35 @@ import java.util.TreeMap;
  * Three whole nodes in plain text, with two tenants and their neighbours. Each tenant's user, role
  * and keyspace have one name. All names of neighbours contain {@link #NEIGHBOUR}.
  */
-final class TenantCluster implements AutoCloseable {
+public final class TenantCluster implements AutoCloseable {
 
-    static final String NEIGHBOUR = "zebra";
+    public static final String NEIGHBOUR = "zebra";
 
     /** A tenant with a placed group of one copy. */
-    static final String SHOP = "shop";
+    public static final String SHOP = "shop";
 
     /** A tenant whose home is in group 1. */
-    static final String STALL = "stall";
+    public static final String STALL = "stall";
 
     /** A neighbour with a group on all members and a port. It is a guest of both tenants. */
-    static final String GUEST = "zebra-guest";
+    public static final String GUEST = "zebra-guest";
 
     /** A neighbour with a placed group, whose only copy is on {@link #victim}. */
-    static final String PLACED = "zebra-placed";
+    public static final String PLACED = "zebra-placed";
 
     /** A neighbour that has a port, and no keyspace. */
-    static final String GONE = "zebra-gone";
+    public static final String GONE = "zebra-gone";
 
-    static final List<String> NEIGHBOURS =
+    public static final List<String> NEIGHBOURS =
             List.of(GUEST, PLACED, "zebra-shared", "zebra-parts", "zebra-ring");
 
     /** The node that holds {@link #SHOP}. */
-    final int holder;
+    public final int holder;
 
-    final int victim;
+    public final int victim;
 
     /** The third node. */
-    final int entry;
+    public final int entry;
 
     private final TestNodes nodes;
     private final Map<Integer, Ports> ports = new TreeMap<>();
@@ -85,7 +85,7 @@ final class TenantCluster implements AutoCloseable {
     private final Map<String, String> keys = new TreeMap<>();
     private Channel root;
 
-    TenantCluster(Path directory) throws Exception {
+    public TenantCluster(Path directory) throws Exception {
         nodes = new TestNodes(directory, 3);
         for (int node = 1; node <= 3; node++) start(node);
         for (int node = 1; node <= 3; node++) nodes.awaitReady(node);
@@ -185,21 +185,21 @@ final class TenantCluster implements AutoCloseable {
         done(() -> KvGrpc.newBlockingV2Stub(guest).put(put(host, "guest").setLease(lease).build()));
     }
 
-    Ports ports(int node) {
+    public Ports ports(int node) {
         return ports.get(node);
     }
 
     /** The port of a keyspace at {@link #entry}. */
-    Ports portOf(String keyspace) {
+    public Ports portOf(String keyspace) {
         return connect(entry, keyspacePorts.get(keyspace + entry));
     }
 
-    String key(String user) {
+    public String key(String user) {
         return keys.get(user);
     }
 
     /** At {@link #entry}, with the user's API key. */
-    Channel as(String user) {
+    public Channel as(String user) {
         return GrpcCalls.withSecret(ports.get(entry).channel(), key(user));
     }
 
@@ -209,7 +209,7 @@ final class TenantCluster implements AutoCloseable {
     }
 
     /** The number of a keyspace's group, or of its first one. */
-    int groupOf(String keyspace) throws Exception {
+    public int groupOf(String keyspace) throws Exception {
         var list = ListKeyspacesRequest.getDefaultInstance();
         return done(() -> KeyspacesGrpc.newBlockingV2Stub(root).list(list))
                 .getKeyspacesList()
@@ -221,7 +221,7 @@ final class TenantCluster implements AutoCloseable {
     }
 
     /** Gives a tenant the lease and the key that {@link ValidRequests} names, and a new token. */
-    String prepare(String tenant) throws Exception {
+    public String prepare(String tenant) throws Exception {
         var grant =
                 GrantLeaseRequest.newBuilder().setLease(ValidRequests.LEASE).setTtlMs(3_600_000);
         reason(() -> LeasesGrpc.newBlockingV2Stub(as(tenant)).grant(grant.build()));
@@ -230,7 +230,7 @@ final class TenantCluster implements AutoCloseable {
         return signIn(tenant);
     }
 
-    void raiseAlarmOfGuest() throws Exception {
+    public void raiseAlarmOfGuest() throws Exception {
         var tooLarge = put(GUEST, "key").build();
         assertEquals(
                 ErrorReason.KEYSPACE_FULL,
@@ -238,7 +238,7 @@ final class TenantCluster implements AutoCloseable {
     }
 
     /** Stops the node of {@link #PLACED}, and waits until the others lead all other groups. */
-    void stopVictim() throws Exception {
+    public void stopVictim() throws Exception {
         nodes.stop(victim);
         Await.until(
                 "the groups have other leaders",
@@ -258,7 +258,7 @@ final class TenantCluster implements AutoCloseable {
                 });
     }
 
-    void loseVictim() throws Exception {
+    public void loseVictim() throws Exception {
         var remove = RemoveMembersRequest.newBuilder().addIds("n" + victim).setForce(true).build();
         done(() -> ClusterGrpc.newBlockingV2Stub(root).removeMembers(remove));
         var get = GrpcCalls.get(PLACED, "key").build();
@@ -270,7 +270,7 @@ final class TenantCluster implements AutoCloseable {
     }
 
     /** Leaves {@link #entry} alone. */
-    void loseMajority() {
+    public void loseMajority() {
         nodes.stop(holder);
     }
 

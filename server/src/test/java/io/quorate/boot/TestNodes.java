@@ -36,7 +36,7 @@ import javax.net.ssl.KeyManager;
  */
 public final class TestNodes implements AutoCloseable {
 
-    final TestCertificate ca = TestCertificate.ca("ca");
+    public final TestCertificate ca = TestCertificate.ca("ca");
 
     private final Path directory;
     private final List<List<String>> flags;
@@ -52,7 +52,7 @@ public final class TestNodes implements AutoCloseable {
         for (int node = 1; node <= size; node++) ca.node("n" + node).writeTo(files(node), ca);
     }
 
-    Path files(int node) {
+    public Path files(int node) {
         return directory.resolve("tls-n" + node);
     }
 
@@ -70,45 +70,45 @@ public final class TestNodes implements AutoCloseable {
     }
 
     /** The same with this mode of TLS on its client and peer ports. */
-    KvdConfig startWithTls(int node, String mode, String... more) throws StartupException {
+    public KvdConfig startWithTls(int node, String mode, String... more) throws StartupException {
         var tls =
                 Stream.of("--tls-dir=" + files(node), "--client-tls=" + mode, "--peer-tls=" + mode);
         return start(node, Stream.concat(tls, Stream.of(more)).toArray(String[]::new));
     }
 
-    void startAll() throws StartupException {
+    public void startAll() throws StartupException {
         for (int node = 1; node <= flags.size(); node++) start(node);
     }
 
-    void stop(int node) {
+    public void stop(int node) {
         if (running.containsKey(node)) running.remove(node).close();
     }
 
     /** Of its last start, or the usual one before the first. */
-    KvdConfig config(int node) {
+    public KvdConfig config(int node) {
         return configs.computeIfAbsent(node, _ -> NodeFlags.config(flags.get(node - 1)));
     }
 
-    Address clientPort(int node) {
+    public Address clientPort(int node) {
         return config(node).addresses().clientListen();
     }
 
-    EventLoop eventLoop(int node) {
+    public EventLoop eventLoop(int node) {
         return running.get(node).eventLoop();
     }
 
     /** Gives a running node other files. */
-    void replace(int node, TestCertificate own, TestCertificate... cas) throws IOException {
+    public void replace(int node, TestCertificate own, TestCertificate... cas) throws IOException {
         own.writeTo(files(node), cas);
         running.get(node).reloadCertificates();
     }
 
-    ManagedChannel plain(Address to) {
+    public ManagedChannel plain(Address to) {
         return channel(to, InsecureChannelCredentials.create());
     }
 
     /** With gRPC's own TLS, which checks the host name. */
-    ManagedChannel secure(Address to, KeyManager... own)
+    public ManagedChannel secure(Address to, KeyManager... own)
             throws GeneralSecurityException, IOException {
         var tls = TlsChannelCredentials.newBuilder().trustManager(ca.trust().getTrustManagers());
         return channel(to, (own.length == 0 ? tls : tls.keyManager(own)).build());
@@ -120,7 +120,7 @@ public final class TestNodes implements AutoCloseable {
     }
 
     /** The whole response to a request, which lacks only its last lines. */
-    String https(int node, TestCertificate trusted, String request) throws Exception {
+    public String https(int node, TestCertificate trusted, String request) throws Exception {
         Address to = config(node).addresses().httpListen();
         return exchange(
                 trusted.client().getSocketFactory().createSocket(to.host(), to.port()),
@@ -128,7 +128,7 @@ public final class TestNodes implements AutoCloseable {
                 request);
     }
 
-    String http(int node, String request) throws IOException {
+    public String http(int node, String request) throws IOException {
         Address to = config(node).addresses().httpListen();
         return exchange(new Socket(to.host(), to.port()), "localhost", request);
     }
@@ -142,12 +142,12 @@ public final class TestNodes implements AutoCloseable {
         }
     }
 
-    double metric(int node, TestCertificate trusted, String series) throws Exception {
+    public double metric(int node, TestCertificate trusted, String series) throws Exception {
         return valueOf(series, https(node, trusted, "GET /metrics HTTP/1.1")).orElse(Double.NaN);
     }
 
     /** The value of one series in a page of metrics. Its name lacks the prefix "quorate_". */
-    static OptionalDouble valueOf(String series, String page) {
+    public static OptionalDouble valueOf(String series, String page) {
         String prefix = "quorate_" + series + " ";
         return page.lines()
                 .filter(line -> line.startsWith(prefix))
@@ -155,17 +155,17 @@ public final class TestNodes implements AutoCloseable {
                 .findFirst();
     }
 
-    double metric(int node, String series) throws Exception {
+    public double metric(int node, String series) throws Exception {
         return metric(node, ca, series);
     }
 
-    void awaitReady(int node) throws Exception {
+    public void awaitReady(int node) throws Exception {
         Await.until(
                 "n" + node + " is ready",
                 () -> http(node, "GET /readyz HTTP/1.1").startsWith("HTTP/1.1 200"));
     }
 
-    void assertNoFatalError() {
+    public void assertNoFatalError() {
         assertEquals(List.of(), fatal);
     }
 

@@ -53,7 +53,7 @@ public final class TestProvider implements AutoCloseable {
                 });
     }
 
-    static ECKey newKey() throws JOSEException {
+    public static ECKey newKey() throws JOSEException {
         return new ECKeyGenerator(Curve.P_256).keyID(UUID.randomUUID().toString()).generate();
     }
 
@@ -61,24 +61,24 @@ public final class TestProvider implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    ECKey key() {
+    public ECKey key() {
         return key;
     }
 
-    void rotateKey() throws JOSEException {
+    public void rotateKey() throws JOSEException {
         key = newKey();
     }
 
     /** Lists these JSON values before its key. */
-    void alsoList(List<String> keys) {
+    public void alsoList(List<String> keys) {
         otherKeys = String.join(",", keys) + ",";
     }
 
-    void goDown() {
+    public void goDown() {
         isDown = true;
     }
 
-    void comeBack() {
+    public void comeBack() {
         isDown = false;
     }
 
@@ -98,7 +98,7 @@ public final class TestProvider implements AutoCloseable {
         return Stream.concat(ids, Stream.of(name)).toArray(String[]::new);
     }
 
-    static Date in(long seconds) {
+    public static Date in(long seconds) {
         return Date.from(Instant.now().plusSeconds(seconds));
     }
 
@@ -106,7 +106,7 @@ public final class TestProvider implements AutoCloseable {
         return sign(claims, key);
     }
 
-    static String sign(JWTClaimsSet.Builder claims, ECKey with) throws JOSEException {
+    public static String sign(JWTClaimsSet.Builder claims, ECKey with) throws JOSEException {
         var header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(with.getKeyID()).build();
         var token = new SignedJWT(header, claims.build());
         token.sign(new ECDSASigner(with));

@@ -21,9 +21,9 @@ import java.util.List;
  *
  * @param root a connection on which the caller is root
  */
-record UserAdmin(Channel root) {
+public record UserAdmin(Channel root) {
 
-    UsersGrpc.UsersBlockingV2Stub users() {
+    public UsersGrpc.UsersBlockingV2Stub users() {
         return UsersGrpc.newBlockingV2Stub(root);
     }
 
@@ -32,7 +32,7 @@ record UserAdmin(Channel root) {
     }
 
     /** Adds a user with a role of its own name, and returns its API key. */
-    String add(String name, RoleGrant... grants) throws Exception {
+    public String add(String name, RoleGrant... grants) throws Exception {
         done(() -> roles().add(RoleRequest.newBuilder().setName(name).build()));
         done(() -> users().add(AddUserRequest.newBuilder().setName(name).addRoles(name).build()));
         String key = createKey(name);
@@ -40,16 +40,16 @@ record UserAdmin(Channel root) {
         return key;
     }
 
-    String createKey(String user) throws Exception {
+    public String createKey(String user) throws Exception {
         var request = ApiKeyRequest.newBuilder().setName(user).setKeyName("key").build();
         return done(() -> users().createKey(request)).getApiKey();
     }
 
-    AccountsResponse grant(String role, RoleGrant... grants) throws Exception {
+    public AccountsResponse grant(String role, RoleGrant... grants) throws Exception {
         return done(() -> roles().grant(change(role, grants)));
     }
 
-    AccountsResponse revoke(String role, RoleGrant... grants) throws Exception {
+    public AccountsResponse revoke(String role, RoleGrant... grants) throws Exception {
         return done(() -> roles().revoke(change(role, grants)));
     }
 
@@ -57,12 +57,12 @@ record UserAdmin(Channel root) {
         return RoleGrantRequest.newBuilder().setName(role).addAllGrants(List.of(grants)).build();
     }
 
-    void revokeRole(String user, String role) throws Exception {
+    public void revokeRole(String user, String role) throws Exception {
         var request = UserRoleRequest.newBuilder().setName(user).setRole(role).build();
         done(() -> users().revokeRole(request));
     }
 
-    void setPassword(String user, String password) throws Exception {
+    public void setPassword(String user, String password) throws Exception {
         var request = SetPasswordRequest.newBuilder().setName(user).setPassword(password).build();
         done(() -> users().setPassword(request));
     }

@@ -35,19 +35,19 @@ import java.util.concurrent.atomic.AtomicReference;
  * 1, {@code orders} in group 2, and the ring {@code carts}, which is group 3. Anonymous has no
  * rights.
  */
-final class UserCluster implements AutoCloseable {
+public final class UserCluster implements AutoCloseable {
 
-    static final List<Integer> ALL = List.of(1, 2, 3);
+    public static final List<Integer> ALL = List.of(1, 2, 3);
 
     /** A user with an API key, and a role of its own name. */
-    record Account(String name, long number, String key) {}
+    public record Account(String name, long number, String key) {}
 
-    final TestNodes nodes;
+    public final TestNodes nodes;
     private final Map<Integer, Channel> channels = new TreeMap<>();
     private final Map<Integer, Channel> roots = new TreeMap<>();
     private long lastUser = 1;
 
-    UserCluster(Path directory) throws Exception {
+    public UserCluster(Path directory) throws Exception {
         nodes = new TestNodes(directory, ALL.size());
         for (int node : ALL) start(node);
         for (int node : ALL) nodes.awaitReady(node);
@@ -77,7 +77,7 @@ final class UserCluster implements AutoCloseable {
     /**
      * Until each member has applied the last change. A member only catches up before it refuses.
      */
-    void awaitRights() throws Exception {
+    public void awaitRights() throws Exception {
         for (int node : ALL)
             done(
                     () ->
@@ -85,39 +85,39 @@ final class UserCluster implements AutoCloseable {
                                     .list(ListUsersRequest.getDefaultInstance()));
     }
 
-    void start(int node, String... flags) throws Exception {
+    public void start(int node, String... flags) throws Exception {
         nodes.startWithTls(node, "only", flags);
         channels.put(node, nodes.secure(clientPort(node)));
         roots.put(node, nodes.secure(clientPort(node), nodes.ca.user("root").keyManagers()));
     }
 
-    Address clientPort(int node) {
+    public Address clientPort(int node) {
         return nodes.clientPort(node);
     }
 
-    Channel root(int node) {
+    public Channel root(int node) {
         return roots.get(node);
     }
 
-    Channel anonymous(int node) {
+    public Channel anonymous(int node) {
         return channels.get(node);
     }
 
     /** With an API key or a token. */
-    Channel as(int node, String secret) {
+    public Channel as(int node, String secret) {
         return withSecret(anonymous(node), secret);
     }
 
-    Channel as(int node, Account account) {
+    public Channel as(int node, Account account) {
         return as(node, account.key());
     }
 
     /** For the group of a keyspace. */
-    static Channel to(String keyspace, Channel channel) {
+    public static Channel to(String keyspace, Channel channel) {
         return with(channel, "quorate-group", List.of("orders", "carts").indexOf(keyspace) + 2);
     }
 
-    int leader() throws Exception {
+    public int leader() throws Exception {
         Call<String> leader =
                 () ->
                         ClusterGrpc.newBlockingV2Stub(root(1))
@@ -133,7 +133,7 @@ final class UserCluster implements AutoCloseable {
         return Integer.parseInt(found.get().substring(1));
     }
 
-    int follower() throws Exception {
+    public int follower() throws Exception {
         return leader() % ALL.size() + 1;
     }
 
@@ -141,24 +141,24 @@ final class UserCluster implements AutoCloseable {
         return new UserAdmin(root(1));
     }
 
-    UsersGrpc.UsersBlockingV2Stub users() {
+    public UsersGrpc.UsersBlockingV2Stub users() {
         return admin().users();
     }
 
-    Account add(RoleGrant... grants) throws Exception {
+    public Account add(RoleGrant... grants) throws Exception {
         String name = "user-" + ++lastUser;
         return new Account(name, lastUser, admin().add(name, grants));
     }
 
-    AccountsResponse grant(Account account, RoleGrant... grants) throws Exception {
+    public AccountsResponse grant(Account account, RoleGrant... grants) throws Exception {
         return admin().grant(account.name(), grants);
     }
 
-    AccountsResponse revoke(Account account, RoleGrant... grants) throws Exception {
+    public AccountsResponse revoke(Account account, RoleGrant... grants) throws Exception {
         return admin().revoke(account.name(), grants);
     }
 
-    void setPassword(Account account, String password) throws Exception {
+    public void setPassword(Account account, String password) throws Exception {
         admin().setPassword(account.name(), password);
     }
 

@@ -15,14 +15,14 @@ import io.quorate.v1.RequestContext;
 import java.util.Set;
 
 /** Builds a request that passes validation for any method, by the names of its fields. */
-final class ValidRequests {
+public final class ValidRequests {
 
-    static final String PASSWORD = "a password";
-    static final long LEASE = 7;
-    static final String LOCK = "lock";
+    public static final String PASSWORD = "a password";
+    public static final long LEASE = 7;
+    public static final String LOCK = "lock";
 
     /** The place of {@link #LEASE} in the queue of {@link #LOCK}. */
-    static final String KEY = LOCK + "/" + LEASE;
+    public static final String KEY = LOCK + "/" + LEASE;
 
     private static final Set<String> NESTED =
             Set.of(
@@ -41,7 +41,7 @@ final class ValidRequests {
     private ValidRequests() {}
 
     /** {@code name} is that of each keyspace, user and role in the request. */
-    static Message of(MethodDescriptor<?, ?> method, String name) {
+    public static Message of(MethodDescriptor<?, ?> method, String name) {
         Message.Builder request = GrpcCalls.emptyRequest(method).toBuilder();
         if (request instanceof MultiplexRequest.Builder pipelines) {
             pipelines.addFramesBuilder().setOpen(PipelineRequestFrame.Open.getDefaultInstance());
