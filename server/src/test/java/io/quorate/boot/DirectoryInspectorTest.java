@@ -18,11 +18,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorate.boot.inspect.DirectoryInspector;
 import io.quorate.adapter.tls.Await;
 import io.quorate.api.inspect.Inspection;
 import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.inspect.DirectoryInspector;
 import io.quorate.boot.recovery.SoleSurvivor;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;

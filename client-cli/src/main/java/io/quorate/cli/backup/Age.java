@@ -19,7 +19,7 @@ final class Age {
 
     /** Throws {@code IllegalArgumentException} unless {@code age} runs and takes the recipients. */
     static void check(List<String> recipients) {
-        // The message of age would put the key into a log.
+        // Reject a secret key here: age would quote it in its error message, which may be logged.
         if (recipients.stream().anyMatch(key -> key.contains("AGE-SECRET-KEY-")))
             throw new IllegalArgumentException("--encrypt-to takes the public key, not the secret");
         try {
@@ -51,8 +51,9 @@ final class Age {
     }
 
     /**
-     * The path at which {@code age} finds a file. It does not inherit this process's descriptors,
-     * which a shell names {@code /dev/fd/63} for {@code <(command)}.
+     * Translates a path so that the child process {@code age} can open it. A shell passes {@code
+     * <(command)} as a path like {@code /dev/fd/63}, but the child does not inherit this process's
+     * file descriptors, so such paths become {@code /proc/PID/fd/63}.
      */
     static Path pathForChild(Path file) {
         String own = "/proc/" + ProcessHandle.current().pid() + "/fd/";
@@ -91,7 +92,7 @@ final class Age {
             boolean isRead = errors.state() == Future.State.SUCCESS;
             throw new BackupError("AGE", message(code, isRead ? errors.resultNow() : new byte[0]));
         }
-        // To age, an input that broke off looks complete.
+        // age cannot tell truncated input from complete input, so its exit code is not enough.
         if (input.state() != Future.State.SUCCESS)
             throw new IOException("age did not get the whole file");
     }

@@ -121,7 +121,10 @@ final class Backup {
         out.flush();
     }
 
-    /** Fills an empty directory with a file for each group, and then one with all manifests. */
+    /**
+     * Writes the backup into an empty directory: one file for each group, and last a file with the
+     * manifests of all groups.
+     */
     void writeTo(Path directory) throws IOException {
         try (var snapshots = new GroupSnapshots()) {
             takeConsensusGroups(snapshots);
@@ -150,7 +153,10 @@ final class Backup {
         }
     }
 
-    /** All groups and rings, in the order of the backup. */
+    /**
+     * The numbers of all consensus groups and quorum keyspaces, in the order in which the backup
+     * stores them.
+     */
     private static List<Integer> groupsOf(BackupPart first) {
         return Stream.concat(Stream.of(Groups.FIRST), first.otherGroups().keySet().stream())
                 .toList();
@@ -257,7 +263,8 @@ final class Backup {
     }
 
     /**
-     * Runs a task for each group, so many at once. After a failure it begins no more, and throws.
+     * Runs a task for each group, at most {@code threadsMax} at a time. After a task fails, starts
+     * no further task, and rethrows the failure.
      */
     private static void runAtOnce(Set<Integer> groups, int threadsMax, GroupTask task)
             throws IOException {
@@ -335,7 +342,9 @@ final class Backup {
         return hasEnded(why) || why.reason() == Reason.CANCELLED;
     }
 
-    /** Whether another member may give the snapshot that one member has failed to give. */
+    /**
+     * Whether a snapshot that failed on one member with this error may succeed on another member.
+     */
     static boolean mayWorkElsewhere(KvException why) {
         return switch (why.reason()) {
             case STATE_UNSOUND, NO_SPACE, NO_LEADER, SHUTTING_DOWN -> true;

@@ -30,10 +30,13 @@ abstract class BackupCheckCommand extends KvctlCommand {
     /** The backup that DEST and the options name. */
     sealed interface Source {
 
-        /** What messages call the backup. */
+        /** The backup's name in messages to the user. */
         String name();
 
-        /** One of the backups at a destination, all of which are {@code listed}. */
+        /**
+         * A backup stored at a destination. {@code listed} holds all complete backups at that
+         * destination.
+         */
         record Stored(BackupStore store, Entry backup, List<Entry> listed) implements Source {
             @Override
             public String name() {
@@ -41,7 +44,10 @@ abstract class BackupCheckCommand extends KvctlCommand {
             }
         }
 
-        /** DEST itself: a file or directory of {@code kvctl snapshot save}, or a copied backup. */
+        /**
+         * A backup whose own path was given as DEST: a file or directory from {@code kvctl snapshot
+         * save}, or a copied backup.
+         */
         record Local(Path path, boolean isEncrypted) implements Source {
             @Override
             public String name() {
@@ -50,7 +56,10 @@ abstract class BackupCheckCommand extends KvctlCommand {
         }
     }
 
-    /** A backup that a restore accepts. {@code warnings} have no full stop. */
+    /**
+     * A backup that has passed the trial restore. Each of the {@code warnings} is a sentence
+     * without its final period.
+     */
     record Checked(Source source, TrialRestore trial, List<String> warnings) {
 
         String summary() {
@@ -162,14 +171,17 @@ abstract class BackupCheckCommand extends KvctlCommand {
         }
     }
 
-    /** The flags of kvd that follow from the options of this class. */
+    /**
+     * The kvd flags that pass on {@code --restore-without-history}; empty if that option was not
+     * given.
+     */
     final List<String> historyFlags() {
         return withoutHistory
                 .map(keyspaces -> List.of("--restore-without-history", keyspaces))
                 .orElse(List.of());
     }
 
-    /** The backup's own path, if kvd can read it there. */
+    /** The backup's path if kvd can read it without a download or decryption; otherwise empty. */
     static Optional<Path> inPlace(Source source) {
         return source instanceof Source.Local(Path path, boolean isEncrypted) && !isEncrypted
                 ? Optional.of(path)
@@ -179,7 +191,8 @@ abstract class BackupCheckCommand extends KvctlCommand {
     /**
      * Checks a backup as a restore with these flags would.
      *
-     * @param file the backup's path {@link #inPlace}, or else the file to which it is fetched
+     * @param file the path from {@link #inPlace} if there is one; otherwise the file to download or
+     *     decrypt the backup into
      */
     final Checked check(Source source, Path file, Path scratch, List<String> flags)
             throws IOException {
@@ -197,8 +210,9 @@ abstract class BackupCheckCommand extends KvctlCommand {
     }
 
     /**
-     * Returns the refusal of a plain backup whose checksum differs. Such a backup is still given to
-     * kvd, which can tell whether a restore without history would save it.
+     * Downloads or decrypts the backup into {@code file}, if needed. If an unencrypted backup fails
+     * its checksum, returns the error instead of throwing it: kvd should still check that backup,
+     * since it may be restorable without its old revisions.
      */
     private Optional<BackupError> fetch(Source source, Path file) throws IOException {
         switch (source) {
@@ -220,7 +234,10 @@ abstract class BackupCheckCommand extends KvctlCommand {
         return Optional.empty();
     }
 
-    /** Names the directory in an error, because that of a full disk names no file. */
+    /**
+     * Writes the file, and adds its directory to any I/O error message, because a "disk full" error
+     * names no path.
+     */
     private static void write(Source source, Path file, Content content) throws IOException {
         try {
             PrivateFiles.write(file, content);
@@ -235,7 +252,10 @@ abstract class BackupCheckCommand extends KvctlCommand {
         }
     }
 
-    /** Names the right command for the files that people mistake for a backup. */
+    /**
+     * Throws if the file is a saved keyspace or a JSON export, which users mistake for a cluster
+     * backup. The error names the command that loads such a file.
+     */
     private static void requireWholeCluster(String name, Path file) throws IOException {
         String what;
         if (KeyspaceFile.isOne(file))

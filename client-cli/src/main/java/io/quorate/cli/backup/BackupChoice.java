@@ -41,7 +41,11 @@ final class BackupChoice {
         return name.isPresent();
     }
 
-    /** Chooses among a store's backups and remains. It warns of newer ones that lack a file. */
+    /**
+     * Chooses the backup that {@code --name} names, or else the newest. {@code listed} also
+     * includes incomplete backups: these are never chosen, but cause a warning if they are newer
+     * than the chosen one.
+     */
     Entry choose(KvctlCommand command, BackupStore store, List<Entry> listed) throws BackupError {
         List<Entry> named =
                 listed.stream()
@@ -111,7 +115,8 @@ final class BackupChoice {
     }
 
     /**
-     * Checks the download before it decrypts, to tell a damaged file from a wrong key.
+     * Downloads a backup to {@code out}, and decrypts it if needed. The checksum is verified before
+     * decryption, to tell a damaged file from a wrong key.
      *
      * @param target the file that {@code out} writes; the encrypted copy is kept beside it
      */

@@ -9,7 +9,7 @@ final class BackupError extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The reason of a check that came to no verdict on its backup. */
+    /** The reason used when a check could not determine whether a backup is restorable. */
     static final String NOT_CHECKED = "NOT_CHECKED";
 
     private final String reason;

@@ -51,8 +51,8 @@ final class BackupFile {
     }
 
     /**
-     * Reads and checks the whole backup, and returns the snapshots by group. {@code in} has its
-     * first file.
+     * Reads and checks the whole backup, and returns the snapshots by group. {@code in} reads the
+     * backup file or, for a directory, its file of manifests.
      *
      * @throws CorruptException if the file differs from what was saved
      */
@@ -62,7 +62,7 @@ final class BackupFile {
         }
     }
 
-    /** The same for a backup that is one stream. */
+    /** Reads and checks a backup that is a single stream, and returns the snapshots by group. */
     static SortedMap<Integer, SavedSnapshot> check(InputStream in) throws IOException {
         return check(Path.of("-"), in);
     }

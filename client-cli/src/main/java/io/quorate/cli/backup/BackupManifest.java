@@ -20,14 +20,16 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * Identifies the cluster and the history of a backup. It is stored beside the backup as plain text,
- * even if the backup is encrypted.
+ * Identifies the cluster and the history (timeline) that a backup comes from. The manifest is
+ * stored beside the backup as plain text, even if the backup is encrypted.
  *
- * @param sequence one more than the highest at the destination when the backup began
- * @param firstSequence that of this history's first backup there, which may be deleted by now
- * @param revision that of group 1 in the backup
+ * @param sequence the backup's sequence number: one more than the highest at the destination when
+ *     the backup began
+ * @param firstSequence the sequence number of this history's first backup at the destination, even
+ *     if that backup has been deleted since
+ * @param revision the revision of group 1 in the backup
  * @param lineage the cluster's histories, oldest first; empty before cluster version 10
- * @param revisions those of the other groups in the backup, by their numbers
+ * @param revisions the revisions of the other groups in the backup, by group number
  * @param forks the earlier backups of this history that have writes which this one lacks
  */
 record BackupManifest(
@@ -39,7 +41,10 @@ record BackupManifest(
         SortedMap<Integer, Long> revisions,
         List<Fork> forks) {
 
-    /** The sequence numbers of backups from before a rollback of the cluster's disks. */
+    /**
+     * An inclusive range of sequence numbers: the backups that hold writes which the cluster lost
+     * when its disks were rolled back.
+     */
     record Fork(long first, long last) {
 
         boolean contains(long sequence) {
@@ -47,10 +52,10 @@ record BackupManifest(
         }
     }
 
-    /** Stands for the id of a history that has none, and of a backup without a manifest. */
+    /** The history id shown for a history that has no id, and for a backup without a manifest. */
     static final String UNKNOWN = "unknown";
 
-    /** A manifest with the longest lineage and the most groups has a sixth of this. */
+    /** The size limit for reading a manifest: about six times the size of the largest valid one. */
     static final int BYTES_MAX = 256 << 10;
 
     private static final Pattern HEAD =
@@ -89,7 +94,10 @@ record BackupManifest(
         return !history().equals(UNKNOWN);
     }
 
-    /** Without ids, only the clusters' ids can tell two histories apart. */
+    /**
+     * Whether two backups come from the same history. Also compares the cluster ids, which are the
+     * only way to tell apart histories that have no id.
+     */
     boolean isOfSameHistory(BackupManifest other) {
         return clusterId == other.clusterId && history().equals(other.history());
     }
@@ -99,7 +107,10 @@ record BackupManifest(
         return revisions.values().stream().reduce(revision, Math::max);
     }
 
-    /** Where this backup's history stands in a lineage; empty if it is not known to be in it. */
+    /**
+     * The index of this backup's history in {@code other}, a cluster's list of histories; empty if
+     * the history is not in the list or has no id.
+     */
     OptionalInt positionIn(List<History> other) {
         if (!hasId()) return OptionalInt.empty();
         return IntStream.range(0, other.size())
@@ -107,7 +118,10 @@ record BackupManifest(
                 .findFirst();
     }
 
-    /** Whether a group has a lower revision in another backup than in this one. */
+    /**
+     * Whether this backup has a higher revision in some group than {@code other}, which maps group
+     * numbers to revisions.
+     */
     boolean isAheadOf(SortedMap<Integer, Long> other) {
         return revision > other.get(Groups.FIRST)
                 || revisions.entrySet().stream()
@@ -143,7 +157,7 @@ record BackupManifest(
         return text + "crc32c: " + HexFormat.of().toHexDigits((int) checksum.getValue()) + "\n";
     }
 
-    /** Empty if the lines are damaged, or of another format. */
+    /** Parses a manifest; empty if the lines are corrupt or in an unknown format. */
     static Optional<BackupManifest> decode(List<String> lines) {
         String text = String.join("\n", lines) + "\n";
         Matcher head = HEAD.matcher(text);

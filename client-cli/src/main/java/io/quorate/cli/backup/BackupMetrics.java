@@ -14,7 +14,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The metrics of a schedule, served in Prometheus' text format. Thread-safe. */
+/**
+ * The metrics of {@code kvctl backup save --every}, served in Prometheus' text format. Thread-safe.
+ */
 final class BackupMetrics implements AutoCloseable {
 
     private final Duration interval;
@@ -70,7 +72,7 @@ final class BackupMetrics implements AutoCloseable {
                 .formatted(newest.getEpochSecond(), interval.toSeconds(), failures.get(), foreign);
     }
 
-    /** Takes the time of the newest backup, or the epoch if there is none. */
+    /** Records the time of the newest backup; {@code Instant.EPOCH} means that there is none. */
     void setNewest(Instant time) {
         newest = time;
     }

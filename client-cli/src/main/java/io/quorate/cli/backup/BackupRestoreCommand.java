@@ -75,7 +75,10 @@ final class BackupRestoreCommand extends BackupCheckCommand {
         return Path.of("restore-" + name.replaceAll("^quorate-|\\.age$", ""));
     }
 
-    /** A file that an earlier run has fetched is no obstacle, so the command can be repeated. */
+    /**
+     * Fetches the backup to {@code target} and checks it. An existing {@code target} with identical
+     * content is accepted, so that the command can be repeated.
+     */
     private Checked fetchAndCheck(Source source, Path target, Path scratch, List<String> flags)
             throws IOException {
         if (Files.isDirectory(target)) throw usageError("FILE is a directory: name a new file");
@@ -94,8 +97,9 @@ final class BackupRestoreCommand extends BackupCheckCommand {
     }
 
     /**
-     * The highest revision in the backups of other histories, if it is above those of this backup.
-     * One of them may come from an earlier restore, whose clients have seen that revision.
+     * The default for {@code --revision-floor}: the highest revision in the destination's backups
+     * of other histories, if it exceeds all revisions of this backup. Such a history may be an
+     * earlier restore, whose clients have already seen that revision.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

@@ -108,7 +108,10 @@ final class BackupSaveCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    /** Each backup has a new client: certificates and keys change during a long run. */
+    /**
+     * Saves backups on a schedule. Each backup uses a new client, because certificates and keys may
+     * be rotated while this process runs.
+     */
     private int repeat(BackupStore store, Optional<Address> listen) throws IOException {
         try (var metrics = new BackupMetrics(interval.orElseThrow(), listen)) {
             new BackupSchedule(this, interval.orElseThrow(), metrics)
@@ -136,7 +139,8 @@ final class BackupSaveCommand extends Subcommand {
 
     private Entry save(KvClient client, BackupStore store) throws IOException {
         Instant time = Instant.now();
-        // The listing comes first: a wrong destination should not cost the cluster a snapshot.
+        // List the destination first, so that a wrong destination fails before the cluster does the
+        // work of a snapshot.
         List<Entry> earlier = store.listWithRemains();
         long revision;
         Lineage cluster;
@@ -178,7 +182,10 @@ final class BackupSaveCommand extends Subcommand {
         return saved;
     }
 
-    /** Empty if the cluster does not answer. The snapshot then fails with a more exact cause. */
+    /**
+     * The cluster's histories; empty if the request fails. The error is ignored because the
+     * snapshot that follows will fail with a more precise one.
+     */
     private static List<Lineage.History> historiesIfKnown(KvClient client) {
         try {
             return lineage(client).histories();
@@ -188,8 +195,10 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * A backup is of the current history if it has a later revision than that took over, or if the
-     * history had begun before the backup. The loss of a group begins one without a revision.
+     * Throws if the cluster began a new history (timeline) during the backup. The backup belongs to
+     * the current history if its revision is above that history's base revision, or if the
+     * histories are the same as {@code before} the backup. The second test is needed because the
+     * loss of a group starts a history without raising the revision.
      */
     private static void requireInCurrentHistory(
             long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {

@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Saves a backup whenever the newest one of the cluster's history at the destination is an interval
- * old. That state is at the destination, so a restart neither skips nor repeats a backup.
+ * Saves a backup whenever the newest backup of the cluster's current history is {@code interval}
+ * old. That age is read from the destination, so restarting this process neither skips nor repeats
+ * a backup.
  */
 record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metrics) {
 
-    /** Lists the destination, and asks the cluster which of the backups are its own. */
+    /** Lists the backups at the destination, and finds out which of them belong to this cluster. */
     interface Survey {
         Retention run() throws IOException;
     }
@@ -30,10 +31,16 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
         Entry run() throws IOException;
     }
 
-    /** The pause after a failure doubles from this, because each attempt loads the cluster. */
+    /**
+     * The first delay before a retry. It doubles after each failure, because every attempt puts
+     * load on the cluster.
+     */
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
 
-    /** The longest wait. Meanwhile the clock may jump, or somebody may delete the backups. */
+    /**
+     * The longest sleep before the destination is checked again, since the clock may jump or
+     * somebody may delete backups in the meantime.
+     */
     private static final Duration WAIT_MAX = Duration.ofMinutes(15);
 
     /** Runs until Ctrl-C or SIGTERM. */
@@ -59,8 +66,9 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
     }
 
     /**
-     * Ignores backups from the future: one wrong clock would stop all backups until that time.
-     * While the cluster's history has no id, only the last backup that this process saved counts.
+     * The time until the next backup is due. Ignores backups dated in the future, since one wrong
+     * clock would otherwise stop all backups until that date. While the cluster's history has no
+     * id, only the last backup that this process saved counts.
      */
     private Duration timeUntilDue(Retention found, Optional<Entry> saved) {
         metrics.setForeign(found.foreign().size());

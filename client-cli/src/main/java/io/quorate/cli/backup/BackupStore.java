@@ -32,19 +32,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The backups at a destination. Each is three files, which are written in this order:
- * NAME.manifest, NAME, and NAME.sha256. The last is written only after NAME was read back. So an
- * upload that was never checked does not count, and the manifest still identifies its remains. One
- * thread uses a store at a time.
+ * The backups at a destination. Each backup is three files, written in this order: NAME.manifest,
+ * NAME, and NAME.sha256. The checksum file is written only after NAME was read back and verified.
+ * So an unverified upload does not count as a backup, and its manifest still shows which cluster
+ * left it behind. One thread uses a store at a time.
  */
 final class BackupStore implements AutoCloseable {
 
     /**
-     * A backup, or the remains of one. It has every write that was acknowledged before {@code
-     * time}, if the clock that saved it was right.
+     * A backup, or the leftover files of an incomplete one. A backup has every write that was
+     * acknowledged before {@code time}, if the saving machine's clock was right.
      *
      * @param manifest empty if it is missing, as with backups of 0.4.0, or cannot be read
-     * @param isComplete whether it counts as a backup
+     * @param isComplete whether both the data file and its checksum file exist
      */
     record Entry(
             String name,
@@ -61,12 +61,12 @@ final class BackupStore implements AutoCloseable {
             return manifest.map(BackupManifest::history).orElse(BackupManifest.UNKNOWN);
         }
 
-        /** From 1 on; 0 without a manifest. */
+        /** The backup's sequence number, starting at 1; 0 if it has no manifest. */
         long sequence() {
             return manifest.map(BackupManifest::sequence).orElse(0L);
         }
 
-        /** That of group 1; 0 without a manifest. */
+        /** The revision of group 1 in the backup; 0 if it has no manifest. */
         long revision() {
             return manifest.map(BackupManifest::revision).orElse(0L);
         }
@@ -77,20 +77,26 @@ final class BackupStore implements AutoCloseable {
     private static final String CHECKSUM = ".sha256";
     private static final String MANIFEST = ".manifest";
 
-    /** A directory has this after the name of a file that is still being written. */
+    /** The suffix of a file that is still being written to a directory destination. */
     private static final String PART = ".part";
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
-    /** The names of all files that kvctl writes. It never deletes another. */
+    /**
+     * Matches the name of every file that kvctl writes to a destination. kvctl never deletes any
+     * other file.
+     */
     private static final Pattern OWN =
             Pattern.compile(
                     "(quorate-(\\d{8}T\\d{6}\\.\\d{3}Z)\\.qs(\\.age)?)"
                             + "(\\.sha256|\\.manifest)?(\\.part)?");
 
-    /** Two saves that overlap can get the same sequence number. */
+    /**
+     * Orders backups by sequence number. Revision and name break ties, because two concurrent saves
+     * can get the same number.
+     */
     private static final Comparator<Entry> OLDEST_FIRST =
             Comparator.comparingLong(Entry::sequence)
                     .thenComparingLong(Entry::revision)
@@ -120,7 +126,10 @@ final class BackupStore implements AutoCloseable {
         return listWithRemains().stream().filter(Entry::isComplete).toList();
     }
 
-    /** Like {@link #list}, with the remains of failed uploads, and uploads that are under way. */
+    /**
+     * Like {@link #list}, but also returns the leftovers of failed uploads, and uploads in
+     * progress.
+     */
     List<Entry> listWithRemains() throws IOException {
         files = destination.list();
         unreadable.clear();
@@ -159,15 +168,17 @@ final class BackupStore implements AutoCloseable {
                         .ifPresent(manifest -> manifests.put(name, manifest));
             return Optional.ofNullable(manifests.get(name));
         } catch (IOException failed) {
-            // Another user's file must not stop a save. Its backup is listed as unknown, and kept.
+            // An unreadable manifest, such as another user's, must not fail a save. Its backup is
+            // listed with an unknown history, and is kept.
             unreadable.put(name, failed);
             return Optional.empty();
         }
     }
 
     /**
-     * Reads a listed text file, also if Windows has saved it again. Leaves out blank lines. A file
-     * over the limit has no lines.
+     * Downloads a text file and returns its non-blank lines. Accepts UTF-16 and a byte order mark,
+     * as Windows tools write them. Returns no lines if the last listing shows the file as larger
+     * than {@code bytesMax}.
      */
     private List<String> lines(String name, int bytesMax) throws IOException {
         if (files.getOrDefault(name, 0L) > bytesMax) return List.of();
@@ -254,8 +265,9 @@ final class BackupStore implements AutoCloseable {
     }
 
     /**
-     * Deletes entries of the last listing, and returns the names of the backups among them. The
-     * checksum goes first, so that the backup no longer counts, and the manifest last.
+     * Deletes entries of the last listing, and returns the names of the complete backups among
+     * them. Deletes the checksum file first, so that a partly deleted backup does not count as
+     * complete, and the manifest last.
      */
     List<String> delete(List<Entry> entries) throws IOException {
         for (Entry entry : entries) requireReadableManifest(entry);
@@ -269,7 +281,10 @@ final class BackupStore implements AutoCloseable {
         return entries.stream().filter(Entry::isComplete).map(Entry::name).toList();
     }
 
-    /** A backup whose manifest could not be downloaded may be the newest of a running cluster. */
+    /**
+     * Refuses to delete a backup whose manifest could not be downloaded: its history is unknown, so
+     * it might be the newest backup of a running cluster.
+     */
     private void requireReadableManifest(Entry entry) throws IOException {
         IOException failed = unreadable.get(entry.name());
         if (failed == null) return;

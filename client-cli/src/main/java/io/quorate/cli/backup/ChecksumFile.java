@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 /** The file NAME.sha256 beside a backup. People also write it themselves, with other tools. */
 final class ChecksumFile {
 
-    /** The file may list many others. A larger one is no checksum file. */
+    /**
+     * The size limit of a checksum file. It is generous because one checksum file may list the
+     * hashes of many files.
+     */
     static final int BYTES_MAX = 1 << 20;
 
     private static final Pattern SHA_256 = Pattern.compile("(?<![\\w/])\\p{XDigit}{64}(?![\\w/])");
@@ -22,8 +25,9 @@ final class ChecksumFile {
     }
 
     /**
-     * The file's only SHA-256, or else that on the line with the backup's name. So the name may
-     * have a path, be missing, or stand first, as {@code openssl} and BSD write it.
+     * Finds a backup's SHA-256 in the lines of a checksum file: the only hash there, or else the
+     * hash on the line with the backup's name. So the name may have a path, be missing, or come
+     * before the hash, as {@code openssl} and BSD tools write it.
      */
     static Optional<String> hashOf(String name, List<String> lines) {
         List<String> all = hashes(lines);

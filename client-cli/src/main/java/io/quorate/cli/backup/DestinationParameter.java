@@ -52,7 +52,10 @@ final class DestinationParameter {
         else command.printNote(why + ".");
     }
 
-    /** Uses a virtual thread, because only there an interrupt also ends the I/O of a socket. */
+    /**
+     * Runs the task, and interrupts it on Ctrl-C. Uses a virtual thread, because an interrupt
+     * aborts blocking socket I/O only on virtual threads.
+     */
     private static int interruptibly(Interruption interruption, FutureTask<Integer> task)
             throws IOException {
         Thread worker = Thread.startVirtualThread(task);

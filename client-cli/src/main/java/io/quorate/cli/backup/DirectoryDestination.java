@@ -13,7 +13,10 @@ import java.util.Map;
 /** A directory, such as a mounted volume of another machine. */
 record DirectoryDestination(Path directory) implements Destination {
 
-    /** Creates no parents: if they are missing, a volume is probably not mounted. */
+    /**
+     * Creates the directory but not its parents: a missing parent probably means that a volume is
+     * not mounted.
+     */
     @Override
     public void create() throws IOException {
         if (Files.exists(directory)) return;
@@ -31,7 +34,7 @@ record DirectoryDestination(Path directory) implements Destination {
                 try {
                     sizes.put(file.getFileName().toString(), Files.size(file));
                 } catch (NoSuchFileException _) {
-                    // Another process has just deleted or renamed it.
+                    // Skip the file: another process has just deleted or renamed it.
                 }
             }
         }

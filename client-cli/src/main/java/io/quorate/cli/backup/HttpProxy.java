@@ -17,17 +17,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A proxy, as a variable such as {@code HTTPS_PROXY} names it.
+ * An HTTP proxy, parsed from an environment variable such as {@code HTTPS_PROXY}.
  *
  * @param login the user and the password, with a colon between them
  */
 record HttpProxy(String host, int port, Optional<String> login) {
 
-    /** {@code URI} finds no host in a name with an underscore, which Compose allows. */
+    /**
+     * Parses {@code USER:PASSWORD@HOST:PORT}. {@code URI} cannot be used for this, because it finds
+     * no host in a name with an underscore, which Docker Compose allows.
+     */
     private static final Pattern AUTHORITY =
             Pattern.compile("((?<login>.*)@)?(?<host>[\\w.-]+|\\[.+])(:(?<port>\\d{1,5}))?");
 
-    /** Throws {@code IllegalArgumentException}, whose message leaves out the password. */
+    /**
+     * Parses a proxy's URL. If it is invalid, throws an {@code IllegalArgumentException} whose
+     * message omits the password.
+     */
     static HttpProxy parse(String variable, String text) {
         var wrong =
                 new IllegalArgumentException(
@@ -50,13 +56,15 @@ record HttpProxy(String host, int port, Optional<String> login) {
     }
 
     HttpURLConnection open(URI target) throws IOException {
-        // By default the JDK refuses to send a password for a tunnel. It reads this only once.
+        // By default the JDK disables Basic authentication for HTTPS tunnels. It reads this
+        // property only once, so set it before opening the connection.
         if (login.isPresent()) System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
         var proxy = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(host, port));
         var connection = (HttpURLConnection) target.toURL().openConnection(proxy);
         if (login.isEmpty()) return connection;
-        // A header would go through a tunnel to the server. Without a tunnel, the JDK cannot repeat
-        // an upload after the proxy has asked for the password.
+        // For HTTPS, use an authenticator: a request header would pass through the tunnel and
+        // reveal the password to the server. For HTTP, send the header up front: the JDK cannot
+        // repeat an upload after the proxy has asked for the password.
         if (target.getScheme().equals("https"))
             connection.setAuthenticator(new ProxyAuthenticator(login.get()));
         else

@@ -93,7 +93,8 @@ final class NewClusterOptions {
     }
 
     /**
-     * The flags with which kvd checks these options, as the first member on this machine.
+     * The flags for the trial restore, in which kvd validates these options by acting as the new
+     * cluster's first member on this machine.
      *
      * @throws IllegalArgumentException if the members are malformed
      */
@@ -106,7 +107,7 @@ final class NewClusterOptions {
         }
         var first = addresses().entrySet().iterator().next();
         flags.addAll(List.of("--id", first.getKey(), "--initial-cluster", initialCluster.get()));
-        // This machine need not know the member's host name.
+        // Listen on loopback, because the member's host name may not resolve on this machine.
         flags.addAll(List.of("--peer-listen", "127.0.0.1:7201"));
         flags.addAll(List.of("--advertise-peer", first.getValue().toString()));
         initialLearners.ifPresent(
@@ -136,7 +137,8 @@ final class NewClusterOptions {
                 initialLearners
                         .map(names -> List.of(names.strip().split("\\s*,\\s*", -1)))
                         .orElseGet(() -> savedLearners(saved, addresses));
-        // A new name joins the site of the saved voters, so that it does not form a site alone.
+        // A member that is not in the backup gets the site of the backup's voters, so that it does
+        // not form a site of its own.
         String primarySite =
                 saved.stream()
                         .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Finds the backup at a destination that continues all the others. */
+/** Finds the newest backup at a destination: the one that descends from all the others. */
 final class NewestBackup {
 
     /** How far the clock that saved a backup may be ahead before its time counts as wrong. */
@@ -19,8 +19,8 @@ final class NewestBackup {
     private NewestBackup() {}
 
     /**
-     * The last backup; empty if there are unrelated or forked histories, or if only a wrong time
-     * says that it is the last.
+     * Returns the last backup of the list. Empty if the backups come from unrelated or forked
+     * histories, or if the last one is ordered only by a timestamp that lies in the future.
      *
      * @param backups oldest first, and at least one
      */
@@ -37,7 +37,8 @@ final class NewestBackup {
     private static boolean precedes(Entry backup, Entry last, List<Entry> all) {
         BackupManifest newest = last.manifest().orElseThrow();
         if (backup.manifest().isEmpty()) {
-            // Only its time shows that such a backup is from before the upgrade.
+            // A backup without a manifest counts as older only if it predates the upgrade to a
+            // release that writes manifests, and only its timestamp can show that.
             return isUpgraded(newest)
                     && all.stream()
                             .filter(entry -> entry.manifest().isPresent())
@@ -53,8 +54,10 @@ final class NewestBackup {
     }
 
     /**
-     * An ancestor has forked off if it went on saving, or if its backup has writes that a restore
-     * left out. A failover may have lost writes too, but there the same cluster went on.
+     * Whether {@code newest} descends from {@code earlier}. A backup of an ancestor history does
+     * not count if it was saved after the newest history's first backup, or if it has writes that a
+     * restore left out. Writes lost in a failover do not matter here, because the same cluster
+     * continued.
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
         OptionalInt at = earlier.positionIn(newest.lineage());
@@ -66,7 +69,10 @@ final class NewestBackup {
                 && (next.origin() == Origin.FAILOVER || earlier.revision() <= next.baseRevision());
     }
 
-    /** Without an id, only the cluster's id and the revisions can tell histories apart. */
+    /**
+     * Whether {@code newest} descends from a backup whose history has no id. Only the cluster ids
+     * and the revisions can decide that.
+     */
     private static boolean precedesWithoutId(BackupManifest earlier, BackupManifest newest) {
         List<History> lineage = newest.lineage();
         boolean isRestoredSince =

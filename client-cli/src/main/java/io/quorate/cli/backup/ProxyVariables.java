@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Which proxy leads to a server, by {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}.
- * The AWS SDK for Java reads only one of the first two, and no domain in the third.
+ * Chooses the proxy for a server from {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}.
+ * The AWS SDK for Java is not enough: it reads only one of the two proxy variables, and does not
+ * match domains in {@code NO_PROXY}.
  *
  * @param exceptions what to reach directly: hosts and domains, each perhaps with a port or with
  *     {@code *} for any text, and networks such as {@code 10.0.0.0/8}
@@ -28,7 +29,10 @@ record ProxyVariables(
                 List.of(exceptions.split("[,|\\s]+", -1)));
     }
 
-    /** The name in lower case wins, as in curl and AWS's own tools. */
+    /**
+     * Reads an environment variable. Its lower-case spelling takes precedence, as in curl and AWS's
+     * own tools.
+     */
     private static Optional<String> value(Map<String, String> environment, String variable) {
         return Stream.of(variable.toLowerCase(Locale.ROOT), variable)
                 .map(name -> environment.getOrDefault(name, "").strip())
@@ -41,8 +45,9 @@ record ProxyVariables(
     }
 
     /**
-     * Throws {@code IllegalArgumentException} if the variable for this target names no HTTP proxy.
-     * The others may be meant for other programs.
+     * The proxy for a target; empty for a direct connection. Throws {@code
+     * IllegalArgumentException} if the variable that applies to this target is not an HTTP proxy's
+     * URL. The other variable is not validated, because it may be meant for other programs.
      */
     Optional<HttpProxy> proxyFor(URI target) {
         boolean isHttps = target.getScheme().equals("https");
@@ -51,7 +56,7 @@ record ProxyVariables(
         List<String> names = List.of(host.replaceAll("[\\[\\]]", ""), host, host + ":" + port);
         if (exceptions.stream().anyMatch(exception -> covers(exception, names)))
             return Optional.empty();
-        // 0.4.0 took HTTP_PROXY for both schemes.
+        // HTTPS falls back to HTTP_PROXY, for compatibility with release 0.4.0.
         return forHttps.filter(_ -> isHttps)
                 .map(text -> HttpProxy.parse("HTTPS_PROXY", text))
                 .or(() -> forHttp.map(text -> HttpProxy.parse("HTTP_PROXY", text)));
@@ -64,7 +69,10 @@ record ProxyVariables(
         return !exception.isEmpty() && names.stream().anyMatch(pattern.asMatchPredicate());
     }
 
-    /** Only an address is in a network. A name is not resolved, as in curl. */
+    /**
+     * Whether {@code host} is an IP address in a CIDR network. A host name is not resolved and so
+     * never matches, as in curl.
+     */
     private static boolean isInNetwork(String host, String network) {
         String[] parts = network.split("/", 2);
         try {

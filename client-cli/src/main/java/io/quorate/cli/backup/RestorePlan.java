@@ -29,7 +29,10 @@ final class RestorePlan {
     private final List<String> restoreFlags;
     private final List<Member> members;
 
-    /** {@code restoreFlags} are the flags that only the first start has. */
+    /**
+     * {@code restoreFlags} are the kvd flags that a node needs only at its first start, such as
+     * {@code --restore-from}.
+     */
     RestorePlan(Checked checked, Path file, NewClusterOptions options, List<String> restoreFlags)
             throws BackupError {
         this.checked = checked;
@@ -44,7 +47,9 @@ final class RestorePlan {
                             .formatted(file));
     }
 
-    /** The flags that the restore decides, without those that depend on the node's machine. */
+    /**
+     * A member's kvd flags, except the machine-specific ones: its directories and listen addresses.
+     */
     private List<String> argv(Member member) {
         return Stream.concat(memberFlags(member).stream(), restoreFlags.stream()).toList();
     }
@@ -75,7 +80,8 @@ final class RestorePlan {
     }
 
     private List<String> machineFlags(Member member) {
-        // The hash keeps the directory apart from the old node's, and from another restore's.
+        // A hash of the flags in the default data directory's name keeps it distinct from the old
+        // node's directory, and from that of another restore.
         String hash = HexFormat.of().toHexDigits(List.of(sharedFlags(), restoreFlags).hashCode());
         String data =
                 options.dataDirectory()
@@ -92,7 +98,11 @@ final class RestorePlan {
         return flags;
     }
 
-    /** kvd refuses to start with users and a peer port that takes plain text beyond loopback. */
+    /**
+     * The TLS directory for the nodes, if any. One is required if the backup has user
+     * authentication enabled and a peer address is not loopback, because kvd then refuses to start
+     * without TLS.
+     */
     private Optional<String> tlsDirectory() {
         boolean isNeeded =
                 checked.trial().hasUsers()
@@ -102,8 +112,7 @@ final class RestorePlan {
 
     private String ownDirectory(String directory, Member member) {
         boolean isAlone =
-                members.stream().filter(eachMember -> shareMachine(eachMember, member)).count()
-                        == 1;
+                members.stream().filter(other -> shareMachine(other, member)).count() == 1;
         return isAlone ? directory : directory + "/" + member.id();
     }
 
@@ -112,18 +121,22 @@ final class RestorePlan {
                 || one.peer().host().equals(other.peer().host());
     }
 
-    /** The nodes of one machine take the ports from the default on, except their peer ports. */
+    /**
+     * A member's listen address. Members that share a machine get consecutive ports from {@code
+     * firstPort} on, skipping their peer ports.
+     */
     private Address listener(Member member, int firstPort) {
         List<Member> neighbours =
-                members.stream().filter(eachMember -> shareMachine(eachMember, member)).toList();
+                members.stream().filter(other -> shareMachine(other, member)).toList();
         int port =
                 IntStream.iterate(firstPort, candidate -> candidate + 1)
                         .filter(
-                                free ->
+                                candidate ->
                                         neighbours.stream()
                                                 .noneMatch(
-                                                        eachMember ->
-                                                                eachMember.peer().port() == free))
+                                                        neighbour ->
+                                                                neighbour.peer().port()
+                                                                        == candidate))
                         .skip(neighbours.indexOf(member))
                         .findFirst()
                         .orElseThrow();
@@ -143,7 +156,7 @@ final class RestorePlan {
                 .collect(joining(","));
     }
 
-    /** A shell script in which all but the commands are comments. */
+    /** The plan as a shell script: the kvd commands, with all explanations as shell comments. */
     String text() {
         var text = new StringBuilder("# " + checked.summary() + "\n");
         checked.warnings().forEach(warning -> text.append("# Warning: " + warning + ".\n"));

@@ -24,12 +24,16 @@ final class Retention {
     private final List<Entry> entries;
     private final List<Entry> own;
 
-    /** The manifests that name forks. */
+    /**
+     * The manifests whose {@code forks} list earlier backups with writes that the cluster lost in a
+     * rollback of its disks.
+     */
     private final List<BackupManifest> afterForks;
 
     /**
-     * @param cluster the cluster's histories, at a revision that its newest backup does not exceed
-     * @param entries the backups and the remains of failed uploads, oldest first
+     * @param cluster the cluster's histories and current revision; that revision must be at least
+     *     the revision of the cluster's newest backup
+     * @param entries the backups and the leftovers of failed uploads, oldest first
      */
     Retention(Lineage cluster, List<Entry> entries) {
         this.cluster = cluster;
@@ -62,7 +66,10 @@ final class Retention {
         return !history().equals(BackupManifest.UNKNOWN);
     }
 
-    /** A backup that is ahead of the cluster is from before its disks were rolled back. */
+    /**
+     * Whether an entry belongs to the cluster's current history. One with a higher revision than
+     * the cluster does not: it predates a rollback of the cluster's disks.
+     */
     private boolean isCurrent(Entry entry) {
         return hasId()
                 && entry.history().equals(history())
@@ -71,9 +78,10 @@ final class Retention {
     }
 
     /**
-     * Whether the entry is from before failovers of this cluster, and a later backup of its history
-     * supersedes it. The last one may hold writes that the failover lost. If that history went on
-     * saving beside this one, it is a cluster of its own.
+     * Whether an entry belongs to an earlier history of this cluster, with only failovers since,
+     * and a later backup of that history supersedes it. That history's last backup never qualifies,
+     * because it may hold writes that the failover lost. No backup qualifies if the earlier history
+     * kept saving backups alongside the current one, because it is then a separate cluster.
      */
     private boolean isBeforeFailover(Entry entry) {
         List<History> lineage = cluster.histories();
@@ -124,8 +132,9 @@ final class Retention {
     }
 
     /**
-     * The backups that the next one does not continue. Each manifest passes them on, because the
-     * revisions show a fork only until the cluster has caught up.
+     * The earlier backups of this history that have writes which the next backup lacks, because the
+     * cluster's disks were rolled back. Each manifest copies this list forward, since comparing
+     * revisions reveals a rollback only until the cluster's revisions have caught up again.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
@@ -143,7 +152,10 @@ final class Retention {
         return List.copyOf(forks);
     }
 
-    /** The backups of the cluster's current history, which a schedule counts. */
+    /**
+     * The complete backups of the cluster's current history. Only these decide when the next
+     * scheduled backup is due.
+     */
     List<Entry> current() {
         return entries.stream().filter(backup -> backup.isComplete() && isCurrent(backup)).toList();
     }
@@ -154,7 +166,10 @@ final class Retention {
                 .toList();
     }
 
-    /** The histories of the foreign backups that can be deleted without the current ones. */
+    /**
+     * The history ids of the backups that are not this cluster's own. Omits the current history's
+     * id, since deleting by that id would delete current backups too.
+     */
     List<String> foreignHistories() {
         return foreign().stream()
                 .map(Entry::history)
@@ -164,8 +179,8 @@ final class Retention {
     }
 
     /**
-     * This cluster's backups and remains that are older than the {@code count} backups that end
-     * with {@code newest}.
+     * The entries to delete in order to keep {@code count} backups, up to and including {@code
+     * newest}: all older backups of this cluster, and its older leftovers of failed uploads.
      */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();

@@ -61,12 +61,15 @@ final class RingBackup {
         Optional<Token> acknowledged = acknowledged(members);
         Ring ring = describe();
         Comparator<Row> bestFirst =
-                Comparator.comparing((Row one) -> one.status().isEmpty())
-                        .thenComparing(one -> !ring.replicas().contains(one.id()));
+                Comparator.comparing((Row member) -> member.status().isEmpty())
+                        .thenComparing(member -> !ring.replicas().contains(member.id()));
         List<MemberSnapshots> candidates = new ArrayList<>();
         members.stream()
                 .sorted(bestFirst)
-                .forEach(one -> candidates.add(one.through(group).snapshotsOf(one.address())));
+                .forEach(
+                        member ->
+                                candidates.add(
+                                        member.through(group).snapshotsOf(member.address())));
         Optional<KvException> firstFailure = Optional.empty();
         while (true) {
             Optional<MemberSnapshots> complete =
@@ -104,8 +107,9 @@ final class RingBackup {
     }
 
     /**
-     * The token of all acknowledged writes. While replicas move, the number of those that serve
-     * reads changes, so a failed read is repeated until the move ends or the timeout does.
+     * Returns a session token that covers all acknowledged writes; empty if too few replicas
+     * answer. While replicas are being moved, the number that serve reads changes, so a failed read
+     * is retried until the move ends or the timeout expires.
      */
     private Optional<Token> acknowledged(List<Row> members) {
         long end = System.nanoTime() + group.options().timeoutNanos();
@@ -129,7 +133,10 @@ final class RingBackup {
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
         List<String> answering =
-                members.stream().filter(one -> one.status().isPresent()).map(Row::id).toList();
+                members.stream()
+                        .filter(member -> member.status().isPresent())
+                        .map(Row::id)
+                        .toList();
         boolean isOneSilent = !answering.containsAll(ring.replicas());
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;

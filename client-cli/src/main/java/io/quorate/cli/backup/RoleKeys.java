@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The temporary keys of a role, renewed before they expire. The SDK's own cache hides a failed
- * renewal, and then signs with expired keys for minutes. Thread-safe.
+ * The temporary keys of an AWS IAM role, renewed before they expire. The SDK's own cache is not
+ * used, because it hides a failed renewal, and then signs with expired keys for minutes.
+ * Thread-safe.
  */
 final class RoleKeys implements AwsCredentialsProvider {
 

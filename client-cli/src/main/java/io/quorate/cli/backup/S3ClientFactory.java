@@ -44,13 +44,16 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Makes an S3 client from the variables that AWS's own tools read. What they leave open, the SDK
- * looks up in {@code ~/.aws} and the machine's role. A wrong variable is an {@code
- * IllegalArgumentException}.
+ * Creates an S3 client from the environment variables that AWS's own tools read. For settings that
+ * these leave unset, the SDK falls back to {@code ~/.aws} and the machine's IAM role. An invalid
+ * variable causes an {@code IllegalArgumentException}.
  */
 final class S3ClientFactory {
 
-    /** Sockets have no timeout for writes. This ends an upload to a server that has hung. */
+    /**
+     * The time limit of one request. It aborts an upload to a hung server, which nothing else
+     * would, because sockets have no write timeout.
+     */
     private static final Duration REQUEST_TIME_MAX = Duration.ofMinutes(10);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -69,7 +72,7 @@ final class S3ClientFactory {
 
     S3Client create() {
         SdkHttpClient http = httpClient();
-        // Many other servers refuse the SDK's newer checksums and its chunked encoding.
+        // Many S3-compatible servers reject the SDK's newer checksums and its chunked encoding.
         S3ClientBuilder builder =
                 S3Client.builder()
                         .httpClient(http)
@@ -107,7 +110,10 @@ final class S3ClientFactory {
         return url.map(URI::create);
     }
 
-    /** Without a variable for a proxy, the SDK follows Java's system properties. */
+    /**
+     * Creates the HTTP client. If no environment variable names a proxy, the SDK takes the proxy
+     * from Java's system properties.
+     */
     private SdkHttpClient httpClient() {
         Optional<TrustManager[]> trusted = first("AWS_CA_BUNDLE").map(S3ClientFactory::trusting);
         if (proxies.namesProxy()) {
@@ -189,8 +195,9 @@ final class S3ClientFactory {
     }
 
     /**
-     * Trades the token of a file for keys of a role, again before they expire. The SDK would do
-     * that by itself, but without the proxy and the CAs.
+     * Credentials that exchange the web identity token in a file for an IAM role's temporary keys,
+     * and renew the keys before they expire. The SDK's built-in provider would ignore the
+     * configured proxy and CAs.
      */
     private Optional<AwsCredentialsProvider> webIdentity(SdkHttpClient http) {
         Optional<Path> file = first("AWS_WEB_IDENTITY_TOKEN_FILE").map(Path::of);

@@ -27,7 +27,10 @@ final class S3Destination implements Destination {
     private static final Pattern URL =
             Pattern.compile("s3://([A-Za-z0-9][\\w.-]{1,253}[A-Za-z0-9])((?:/[^/]+)*)/?");
 
-    /** A larger file goes in parts, so that a failed request repeats little. */
+    /**
+     * The smallest part size. A larger file is sent as a multipart upload, so that a failed request
+     * resends only one part.
+     */
     private static final long PART_BYTES_MIN = 16 << 20;
 
     /** The most parts that S3 accepts for one object. */
@@ -106,7 +109,8 @@ final class S3Destination implements Destination {
                                     .uploadId(id)
                                     .multipartUpload(all -> all.parts(parts)));
         } catch (SdkException | UncheckedIOException failed) {
-            // The SDK sends nothing from an interrupted thread, and the parts would cost money.
+            // Clear the interrupt flag, or the SDK would not send the abort request. S3 charges for
+            // the parts of an upload that is never aborted.
             var _ = Thread.interrupted();
             try {
                 s3.abortMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(id));
@@ -126,7 +130,8 @@ final class S3Destination implements Destination {
     public void download(String name, OutputStream out) throws IOException {
         try (var in = s3.getObject(request -> request.bucket(bucket).key(prefix + name))) {
             long bytes = in.transferTo(out);
-            // The JDK takes a closed connection for the end, which would look like a damaged file.
+            // The JDK reports a dropped connection as a normal end of stream. Check the length, so
+            // that a truncated download is not mistaken for a damaged backup.
             if (Optional.ofNullable(in.response().contentLength()).orElse(bytes) != bytes)
                 throw new IOException("the connection ended after " + bytes + " bytes");
         } catch (SdkException | UncheckedIOException | IOException failed) {

@@ -6,12 +6,12 @@ import io.quorate.wire.KeyspaceFile;
 
 import java.nio.file.Path;
 
-/** Says what the file of one keyspace holds. */
+/** Formats the summary of a saved keyspace file as text or JSON. */
 public final class SavedKeyspaceFormatter {
 
     private SavedKeyspaceFormatter() {}
 
-    /** What a file holds, under this name. */
+    /** Summarizes a saved keyspace file, using {@code name} as the keyspace's name. */
     public static SavedKeyspace saved(String name, KeyspaceFile.Summary file) {
         return new SavedKeyspace(name, file.revision(), file.keys(), file.bytes(), file.leases());
     }

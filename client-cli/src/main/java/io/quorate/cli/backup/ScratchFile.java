@@ -13,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A private temporary file without a name, so that not even a killed process leaves it behind. */
+/**
+ * A private temporary file that is unlinked as soon as it is opened, so that not even a killed
+ * process leaves it behind.
+ */
 final class ScratchFile implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 1 << 16;

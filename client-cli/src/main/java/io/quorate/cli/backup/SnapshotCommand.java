@@ -253,7 +253,7 @@ public final class SnapshotCommand extends Subcommand {
             return text.toString();
         }
         Json json = fields(new Json().object().field("file", file.toString()), all);
-        isUpToDate.ifPresent(isIt -> json.field("up_to_date", isIt));
+        isUpToDate.ifPresent(upToDate -> json.field("up_to_date", upToDate));
         if (groups.size() > 1) {
             json.list("groups");
             groups.forEach(

@@ -23,7 +23,7 @@ import java.util.concurrent.FutureTask;
  * The result of {@code kvd check-backup}, which restores a backup into a temporary directory. Only
  * kvd can read the store's files. The server's {@code BackupChecker} describes the report.
  *
- * @param revision that of group 1
+ * @param revision the revision of group 1 in the backup
  * @param members empty if the backup does not name them all with their addresses
  */
 record TrialRestore(
@@ -39,9 +39,9 @@ record TrialRestore(
     private static final int KVD_USAGE = 2;
 
     /**
-     * @param name what messages call the backup
+     * @param name the backup's name in messages to the user
      * @param flags the flags of kvd that the real restore will have
-     * @throws BackupError if kvd refuses the backup, or comes to no verdict
+     * @throws BackupError if kvd refuses the backup, or cannot complete the check
      */
     static TrialRestore run(
             KvctlCommand command, String name, Path backup, Path scratch, List<String> flags)
@@ -79,7 +79,10 @@ record TrialRestore(
                         .formatted(name, why, scratch.toAbsolutePath().getParent()));
     }
 
-    /** Without kvd, only the hashes can be checked. */
+    /**
+     * Returns the error to report when kvd is not installed. Checks the backup's hashes first,
+     * which is all that kvctl can verify by itself.
+     */
     private static BackupError withoutKvd(String name, Path backup, Path kvd) throws IOException {
         Path first = BackupFrame.firstFile(backup);
         try (var in = new BufferedInputStream(Files.newInputStream(first))) {
@@ -96,7 +99,10 @@ record TrialRestore(
                         .formatted(name, kvd));
     }
 
-    /** Reads on another thread, because an interrupt does not end the read of a pipe. */
+    /**
+     * Returns the process's output lines. Reads them on another thread, because an interrupt
+     * (Ctrl-C) cannot abort a blocking read from a pipe.
+     */
     private static List<String> awaitOutput(Process process) throws IOException {
         var output = new FutureTask<>(process.getInputStream()::readAllBytes);
         Thread.ofPlatform().daemon().start(output);

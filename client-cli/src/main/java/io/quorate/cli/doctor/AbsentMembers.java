@@ -12,7 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the members that give no facts, and the former members that still run. */
+/**
+ * Finds the members that do not answer the doctor, and the removed members that are still running.
+ */
 final class AbsentMembers {
 
     private static final String IF_NO_START =
@@ -26,7 +28,10 @@ final class AbsentMembers {
 
     private AbsentMembers() {}
 
-    /** {@code ifGone} gives the steps that would follow if some more members were gone. */
+    /**
+     * Returns the findings about absent and removed members. Given some member ids, {@code ifGone}
+     * returns the steps that the doctor would advise if those members were permanently gone too.
+     */
     static List<Finding> of(ClusterView cluster, Function<List<String>, List<Step>> ifGone) {
         List<Finding> findings = new ArrayList<>();
         silent(cluster, ifGone).ifPresent(findings::add);
@@ -36,7 +41,7 @@ final class AbsentMembers {
         return findings;
     }
 
-    /** The one finding if no node tells who the members are. */
+    /** The only finding of a diagnosis in which no node has reported the cluster's membership. */
     static Finding noAnswer(ClusterView cluster) {
         Facts facts = cluster.facts;
         String why =
@@ -55,7 +60,8 @@ final class AbsentMembers {
                 .filter(report -> Census.isEmpty(report) || cluster.census.isDamaged(report))
                 .map(PartialFacts::idOf)
                 .forEach(lost::add);
-        // Nodes that only wait to be added are no lost cluster.
+        // Report a lost cluster only with evidence of a lost disk. Empty nodes alone are no
+        // evidence: they may just be waiting to be added to a cluster.
         boolean isDisaster =
                 !facts.gone().isEmpty() || !facts.wiped().isEmpty() || !facts.inspected().isEmpty();
         if (isDisaster && lost.size() >= facts.endpoints().size())
@@ -88,8 +94,9 @@ final class AbsentMembers {
     }
 
     /**
-     * The step for endpoints that do not answer, if there are more of them than absent nodes are
-     * known. The survivors may have missed the addition of a member, whose disk has later writes.
+     * Advises starting all nodes if more endpoints fail to answer than there are known absent
+     * nodes. An extra endpoint may be a recently added member that the survivors never heard of,
+     * and whose disk has later writes than theirs.
      */
     static Optional<Step> startUnknownNodes(ClusterView cluster) {
         Facts facts = cluster.facts;
@@ -189,7 +196,11 @@ final class AbsentMembers {
         return Step.of(Step.Kind.START_MEMBERS, String.join(" ", sentences) + IF_NO_START, actions);
     }
 
-    /** The machines on which to look for what keeps a member from answering. */
+    /**
+     * The machines that the operator should check to find out why member {@code id} does not
+     * answer: its own, and also those of the running members if it waits for them to repair its
+     * store.
+     */
     private static List<String> toCheck(ClusterView cluster, String id) {
         boolean waitsForRepair =
                 cluster.facts.inspected().stream()
@@ -204,7 +215,10 @@ final class AbsentMembers {
                 .join(node.id(), node.listing().getPeerAddress(), cluster.siteOf(node), "");
     }
 
-    /** What keeps an inspected directory from starting, although it is not damaged. */
+    /**
+     * Advice on what keeps a member from serving, according to its {@code kvd --inspect} report,
+     * although its data is not lost. Empty if there is no report, or the report shows no obstacle.
+     */
     private static Optional<String> obstacle(ClusterView cluster, String id) {
         for (DirectoryReport report : cluster.facts.inspected()) {
             if (!PartialFacts.idOf(report).equals(id)) continue;
@@ -220,7 +234,10 @@ final class AbsentMembers {
         return Optional.empty();
     }
 
-    /** Whether no member that is up has met this one yet. */
+    /**
+     * Whether {@code node} has never contacted the cluster: some members are up, and none of them
+     * knows the node's disk id (incarnation).
+     */
     private static boolean isUnmet(ClusterView cluster, Node node) {
         List<Node> up = cluster.where(Node::isUp);
         return !up.isEmpty()
@@ -302,7 +319,10 @@ final class AbsentMembers {
                 List.of(Step.manual(remedy, id)));
     }
 
-    /** Whether a former member works on, after a recovery of its own. */
+    /**
+     * Whether a removed member has run a recovery of its own, and so keeps working as a separate
+     * cluster (split brain).
+     */
     private static boolean hasForked(ClusterView cluster, Node node) {
         List<Long> own = node.facts().getHistoriesList();
         return Node.epochOf(node.facts()) > 0

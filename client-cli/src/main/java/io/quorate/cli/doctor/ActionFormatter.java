@@ -8,13 +8,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Describes actions for people and for programs.
+ * Formats the doctor's advised actions as text and as JSON.
  *
- * @param credentials the options by which the operator has signed in, to repeat in each command
+ * @param credentials the authentication options that the operator passed to the doctor; they are
+ *     appended to each advised kvctl command that contacts the cluster
  */
 record ActionFormatter(List<String> credentials, String engine) {
 
-    /** A member's id, or "anywhere", "all" or "new". */
+    /**
+     * Where to run an action: a member's id, "anywhere", "all" (every member) or "new" (a new
+     * machine).
+     */
     static String machine(Action action) {
         return switch (action) {
             case Action.Kvctl _,

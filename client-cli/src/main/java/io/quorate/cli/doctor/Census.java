@@ -18,10 +18,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Decides whose view of the cluster counts, and which state each node is in. */
+/**
+ * Picks the node with the most up-to-date view of the membership, and classifies each node as up,
+ * silent, wiped and so on.
+ */
 final class Census {
 
-    /** The later of two logs of a group. */
+    /** Orders the replicas of a group by how up to date their logs are, most up to date last. */
     static final Comparator<GroupReplicaFacts> BY_LOG =
             Comparator.comparingLong(GroupReplicaFacts::getEpoch)
                     .thenComparingLong(GroupReplicaFacts::getLastTerm)
@@ -77,12 +80,15 @@ final class Census {
         return all.filter(member -> member.getStatus().getMembersCount() > 0).max(BY_KNOWLEDGE);
     }
 
-    /** The facts of the node that knows the membership best; the default instance if none does. */
+    /**
+     * The facts of the node with the most up-to-date view of the membership; the protobuf default
+     * instance if no node knows the membership.
+     */
     MemberFacts reference() {
         return reference;
     }
 
-    /** The members, and the former ones that still run, by their ids. */
+    /** All members, plus the removed members that are still running, keyed by node id. */
     SortedMap<String, Node> nodes() {
         SortedMap<String, Node> nodes = new TreeMap<>();
         for (Member member : reference.getStatus().getMembersList())
@@ -172,7 +178,7 @@ final class Census {
                 .findAny();
     }
 
-    /** A member as each node that has answered lists it. */
+    /** The entries for member {@code id} in the membership lists of all nodes that answered. */
     private Stream<Member> views(String id) {
         return answers.values().stream()
                 .flatMap(answer -> answer.facts().getStatus().getMembersList().stream())
@@ -187,7 +193,10 @@ final class Census {
                                         && member.getLiveness() == Liveness.LIVENESS_ALIVE);
     }
 
-    /** Whether another node refuses this one's disk, and this one has no established disk. */
+    /**
+     * Whether some node rejects member {@code id} because its data directory has changed. False if
+     * that member has itself answered from a data directory that the cluster has accepted.
+     */
     private boolean isRefused(String id) {
         boolean isEstablished =
                 answers.containsKey(id) && !answers.get(id).facts().getUnconfirmed();
@@ -207,14 +216,21 @@ final class Census {
                                                         != member.getIncarnation());
     }
 
-    /** Whether a directory holds nothing of what its member had. */
+    /**
+     * Whether an inspected data directory has none of its member's data: the directory is empty or
+     * missing, or a peer has rejected it as a different disk.
+     */
     static boolean isEmpty(DirectoryReport report) {
         return report.getContent() == DirectoryContent.DIRECTORY_CONTENT_EMPTY
                 || report.getContent() == DirectoryContent.DIRECTORY_CONTENT_MISSING
                 || !report.getRefusedBy().isEmpty();
     }
 
-    /** Whether a directory will never serve. A damaged store of group 1 needs another member. */
+    /**
+     * Whether an inspected data directory is so damaged that its node can never serve again. A
+     * damaged store of group 1 counts only if no node has answered, because another member could
+     * repair that store.
+     */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)
             return report.getObstaclesList().stream()
@@ -228,7 +244,8 @@ final class Census {
 
     static String whyNoStart(DirectoryReport report) {
         return report.getObstaclesCount() > 0
-                // The rest of the message advises as if all other members were well.
+                // Keep only the first sentence. The rest is advice that assumes that all other
+                // members are healthy.
                 ? report.getObstacles(0).getMessage().split("\\. ", 2)[0]
                 : report.getGroups(0).getStoreDamage();
     }

@@ -18,7 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The cluster as the facts show it: its nodes, groups and rings. */
+/**
+ * The doctor's model of the cluster, built from the collected facts: its nodes, consensus groups
+ * and rings (quorum keyspaces).
+ */
 final class ClusterView {
 
     private static final String DEFAULT_SITE = "default";
@@ -29,7 +32,7 @@ final class ClusterView {
     final DirectoryFacts directory;
     final long epoch;
 
-    /** Group 1 first. Empty if no node knows the members. */
+    /** All consensus groups, group 1 first. Empty if no node knows the membership. */
     final List<GroupState> groups = new ArrayList<>();
 
     final List<RingState> rings = new ArrayList<>();
@@ -80,7 +83,10 @@ final class ClusterView {
         return Optional.ofNullable(nodes.get(id));
     }
 
-    /** The report by which a node counts as too damaged to start. */
+    /**
+     * The {@code kvd --inspect} report that shows that a node is too damaged to start; empty if the
+     * node is in any other state.
+     */
     Optional<DirectoryReport> reportOn(Node node) {
         return facts.inspected().stream()
                 .filter(
@@ -110,7 +116,10 @@ final class ClusterView {
         return node(id).filter(Node::isMember).isPresent();
     }
 
-    /** Whether a node has answered, and takes part. A removed one may still vote and hand over. */
+    /**
+     * Whether a node has answered and still takes part in replication. That includes a removed node
+     * that is in the current epoch and not fenced, because it may still vote and transfer its data.
+     */
     boolean takesPart(Node node) {
         return node.isUp()
                 || (node.is(Node.State.REMOVED)
@@ -118,7 +127,9 @@ final class ClusterView {
                         && Node.epochOf(node.facts()) == epoch);
     }
 
-    /** The nodes that are no members any more, and whose disks a stopped keyspace needs. */
+    /**
+     * The ids of the removed members whose data is still needed by a keyspace that is unavailable.
+     */
     List<String> neededFormerMembers() {
         return Stream.concat(
                         groups(GroupState::lacksMajority).stream()
@@ -131,7 +142,10 @@ final class ClusterView {
                 .toList();
     }
 
-    /** Whether a group without an intact copy makes the leader refuse changes of the members. */
+    /**
+     * Whether the leader will refuse membership changes because some group has no intact replica
+     * left.
+     */
     boolean refusesMemberChanges() {
         return !groups(group -> !group.location.getLost() && group.hasNoCopy()).isEmpty();
     }
@@ -142,12 +156,18 @@ final class ClusterView {
                 .anyMatch(node -> node.listing().getStanding() != node.listing().getNext());
     }
 
-    /** Whether some node has a log. One that has none knows only its first members. */
+    /**
+     * Whether the best-informed node has any entry in its log of group 1. A node with an empty log
+     * knows only the initial membership.
+     */
     boolean hasLog() {
         return !groups.isEmpty() && census.reference().getGroups(0).getLastIndex() > 0;
     }
 
-    /** Whether the members stem from a recovery or a promotion. */
+    /**
+     * Whether the cluster has been through a recovery from a lost majority, or a promotion of a
+     * standby site.
+     */
     boolean hasRecovered() {
         return census.reference().getGroups(0).getEpoch() > 0;
     }

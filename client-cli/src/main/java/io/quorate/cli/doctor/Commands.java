@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Builds the actions that several subjects advise. */
+/** Builds the advised commands that several kinds of finding have in common. */
 record Commands(ClusterView cluster) {
 
     /** Stands for the address of a spare machine, which the doctor does not know. */
@@ -18,7 +18,10 @@ record Commands(ClusterView cluster) {
 
     static final String AS_ROOT = " With users on, run the commands as root.";
 
-    /** What the export and the import of a group do not keep. */
+    /**
+     * A warning for the operator about what is lost when a group's keys are exported and imported
+     * again.
+     */
     static final String EXPORT_LIMITS =
             " The keys lose their history, and those with a lease or a time to live get 24 hours."
                     + " The keyspace gets the limits of its creation: if the import finds it full,"
@@ -28,19 +31,23 @@ record Commands(ClusterView cluster) {
     private static final DateTimeFormatter FILE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss").withZone(ZoneOffset.UTC);
 
-    /** A command for the members that are up. */
+    /** A kvctl command whose endpoints are all members that are up. */
     Action kvctl(String... words) {
         return kvctl(cluster.where(Node::isUp), List.of(words));
     }
 
-    /** A command that only these members may take. */
+    /** A kvctl command whose endpoints are only the given members. */
     Action kvctl(Collection<Node> members, List<String> words) {
         List<String> argv = new ArrayList<>(words);
         Collections.addAll(argv, "--endpoints", endpoints(members), "--timeout", "1m");
         return new Action.Kvctl(argv);
     }
 
-    /** The addresses at which kvctl has reached some members, or else those that they announce. */
+    /**
+     * The {@code --endpoints} value for some members: the addresses at which they answered the
+     * doctor. If none answered directly, uses their advertised addresses, or failing that the
+     * doctor's own endpoints.
+     */
     private String endpoints(Collection<Node> members) {
         List<String> known =
                 members.stream()
@@ -53,7 +60,10 @@ record Commands(ClusterView cluster) {
         return String.join(",", known.isEmpty() ? cluster.facts.endpoints() : known);
     }
 
-    /** Exports a ring of which so many replicas answer, through some nodes. */
+    /**
+     * The command that exports a quorum keyspace through the given nodes, with a read quorum of
+     * {@code replicas}.
+     */
     Action export(RingState ring, List<Node> through, int replicas) {
         List<String> words =
                 new ArrayList<>(List.of("export", file(ring), "--keyspace", ring.keyspace()));
@@ -61,7 +71,10 @@ record Commands(ClusterView cluster) {
         return kvctl(through, words);
     }
 
-    /** Exports a node's replica of a group that has no leader. */
+    /**
+     * The command that exports the keys of a leaderless group from its replica on {@code source},
+     * with stale reads.
+     */
     Action export(GroupState group, Node source) {
         String name = group.location.getKeyspace();
         var words = new ArrayList<>(List.of("export", file(group), "--keyspace", name, "--stale"));
@@ -69,12 +82,18 @@ record Commands(ClusterView cluster) {
         return kvctl(List.of(source), words);
     }
 
-    /** Begins a lost keyspace again, through some members. */
+    /**
+     * The {@code keyspace recover} command, sent to the given members, which makes a keyspace serve
+     * again without its lost data.
+     */
     Action recover(String keyspace, List<Node> members) {
         return kvctl(members, List.of("keyspace", "recover", keyspace, "--accept-data-loss"));
     }
 
-    /** Imports the export of a group, once it has begun again. */
+    /**
+     * The command that imports a group's exported keys, after {@code keyspace recover} has
+     * recreated the group empty.
+     */
     Action reimport(GroupState group, List<Node> members) {
         String name = group.location.getKeyspace();
         return kvctl(
@@ -82,7 +101,10 @@ record Commands(ClusterView cluster) {
                 List.of("import", file(group), "--keyspace", name, "--fallback-ttl", "24h"));
     }
 
-    /** Imports the export of a ring through some members, which may be fewer than its R or W. */
+    /**
+     * The command that imports a quorum keyspace's exported keys through the given members. It
+     * lowers the read and write quorums (R and W) if there are too few members for them.
+     */
     Action reimport(RingState ring, List<Node> members) {
         List<String> words =
                 new ArrayList<>(List.of("import", file(ring), "--keyspace", ring.keyspace()));
@@ -101,12 +123,18 @@ record Commands(ClusterView cluster) {
         return file(ring.keyspace(), "jsonl");
     }
 
-    /** A new name for a file. The step may be a repeat, and no command overwrites a file. */
+    /**
+     * A file name with a timestamp. The name must be new because the operator may be repeating a
+     * step, and kvctl refuses to overwrite files.
+     */
     String file(String keyspace, String ending) {
         return keyspace + "-" + FILE_TIME.format(cluster.facts.time()) + "." + ending;
     }
 
-    /** Stops those of the nodes that may run. */
+    /**
+     * A stop action for each of the nodes that may be running, that is, unless it is gone or too
+     * damaged to start.
+     */
     static List<Action> stop(Collection<Node> nodes) {
         return nodes.stream()
                 .filter(node -> !node.is(Node.State.GONE) && !node.is(Node.State.DAMAGED))
@@ -134,7 +162,10 @@ record Commands(ClusterView cluster) {
         return announced.isEmpty() ? node.address() : announced;
     }
 
-    /** A name like another one that the cluster has never had, such as n4 after n1 to n3. */
+    /**
+     * A member id that the cluster has never used, in the pattern of {@code like}: for example n4
+     * after n1 to n3.
+     */
     String newName(String like) {
         return newNames(like, 1).getFirst();
     }

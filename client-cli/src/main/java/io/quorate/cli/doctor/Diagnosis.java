@@ -13,17 +13,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The pure function from facts to findings.
+ * Turns the collected facts into findings, as a pure function.
  *
- * <p>Each subject advises as if nothing else were wrong. But a command that changes the cluster is
- * refused, or gives up too much, while a member is silent or a group has no leader. So while such a
- * fault lasts, the other faults get its steps instead of their own.
+ * <p>Each check, such as {@link LostData}, advises as if nothing else were wrong. But while a
+ * member does not answer or a group has no leader, a command that changes the cluster is refused,
+ * or loses more data than necessary. So while such a blocking fault lasts, its steps replace the
+ * steps of the other faults.
  *
  * @param findings the worst first
  */
 record Diagnosis(ClusterView cluster, List<Finding> findings) {
 
-    /** The faults to end before any other, in this order. */
+    /** The faults that must be fixed before any other, in this order. */
     private static final List<Finding.Kind> PREREQUISITES =
             List.of(
                     Finding.Kind.STALE_MEMBER,
@@ -38,7 +39,10 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                     Finding.Kind.LOST_MAJORITY,
                     Finding.Kind.NO_LEADER);
 
-    /** The faults that are ended on a member's machine, whatever the cluster does. */
+    /**
+     * The faults that the operator fixes on a member's own machine, whatever state the cluster is
+     * in.
+     */
     private static final Set<Finding.Kind> LOCAL =
             EnumSet.of(
                     Finding.Kind.STALE_MEMBER,
@@ -80,7 +84,7 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
         return findings.stream().noneMatch(Finding::isFault);
     }
 
-    /** Whether some way out of a fault loses data. */
+    /** Whether any step that is advised for a fault loses data. */
     boolean losesData() {
         return findings.stream()
                 .filter(Finding::isFault)
@@ -116,7 +120,8 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                 findings.stream()
                         .filter(finding -> finding.kind() == Finding.Kind.TOO_FEW_MEMBERS)
                         .findAny();
-        // Waiting may not end a fault while another one needs the operator.
+        // List the faults whose advice is to wait after the other faults: they may not clear until
+        // the operator has fixed those. Warnings come last.
         return findings.stream()
                 .map(
                         finding ->
@@ -133,7 +138,10 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                 .toList();
     }
 
-    /** What to check before a step that loses data, because the doctor cannot see it. */
+    /**
+     * What the operator must check before a step that loses data, because the doctor cannot check
+     * it: an unmounted volume, or an outdated {@code kvd --inspect} report.
+     */
     private static List<String> cautions(ClusterView cluster) {
         List<String> cautions = new ArrayList<>();
         List<Node> wiped =
@@ -167,7 +175,11 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                         .toList());
     }
 
-    /** A keyspace begins again by a write to group 1, which takes none while it is divided. */
+    /**
+     * While the replicas of group 1 have diverged, replaces the steps for a lost keyspace with the
+     * steps that end the divergence. Recovering a keyspace needs a write to group 1, which accepts
+     * no writes until then.
+     */
     private static Finding afterDivision(ClusterView cluster, Finding finding) {
         boolean isLost =
                 finding.kind() == Finding.Kind.LOST_GROUP
@@ -177,7 +189,10 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                 : finding;
     }
 
-    /** Withholds the steps that lose data while some member does not tell what it has. */
+    /**
+     * Replaces steps that lose data with the advice to upgrade, while some member runs a release
+     * too old to report what data it holds.
+     */
     private static Finding withoutGuesses(ClusterView cluster, Finding finding) {
         List<Node> older = cluster.in(Node.State.OLDER_RELEASE);
         if (older.isEmpty() || finding.kind() == Finding.Kind.MEMBER_DOWN) return finding;

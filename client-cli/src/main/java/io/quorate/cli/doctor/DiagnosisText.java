@@ -53,7 +53,10 @@ final class DiagnosisText {
         if (!alike.isEmpty()) lines.add("");
     }
 
-    /** Findings that have the same steps stand together, before those steps. */
+    /**
+     * Prints the findings. Findings with identical steps are grouped, and their steps are printed
+     * once, after the group.
+     */
     private void addFindings(List<Finding> findings) {
         Map<List<Step>, List<Finding>> bySteps = new LinkedHashMap<>();
         findings.forEach(

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the groups whose replicas differ without a majority, and the next step to end that. */
+/**
+ * Finds the groups whose replicas have diverged so that no majority agrees on the state, and
+ * advises the next step to resolve the divergence.
+ */
 record Divisions(ClusterView cluster, GroupState group) {
 
     static List<Finding> of(ClusterView cluster) {
@@ -61,7 +64,10 @@ record Divisions(ClusterView cluster, GroupState group) {
                 steps.isEmpty() ? List.of(Restores.ofCluster(cluster)) : steps);
     }
 
-    /** The intact replicas with equal states, for each state that a voter has; the most first. */
+    /**
+     * Groups the ids of the intact replicas by state hash, largest set first. Omits the sets that
+     * contain no voter.
+     */
     private List<List<String>> states() {
         Map<ByteString, List<String>> byDigest = new LinkedHashMap<>();
         for (String id :
@@ -95,8 +101,8 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .mapToLong(GroupReplicaFacts::getLastTerm)
                         .max()
                         .orElseThrow();
-        // A replica without an entry of the last term may wait for a snapshot, and so for the
-        // choice.
+        // A replica that has no entry of the latest term does not count as catching up: it may be
+        // waiting for a snapshot, which comes only after the operator has chosen a state.
         return ids.stream()
                 .map(group.replicas()::get)
                 .allMatch(
@@ -136,7 +142,10 @@ record Divisions(ClusterView cluster, GroupState group) {
                 .losing(group.losses(Loss.Extent.UNREPLICATED, 0));
     }
 
-    /** The next step that gives the chosen state a majority. */
+    /**
+     * The next step toward having a majority of voters hold the state of member {@code chosen},
+     * which the operator has decided to keep.
+     */
     private Step spread(String chosen, List<List<String>> states) {
         List<String> agreeing =
                 states.stream().filter(holders -> holders.contains(chosen)).findAny().orElseThrow();
@@ -156,7 +165,9 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // A new member may compute its own state from the log, so a replacement may keep a tie.
+        // With an even number of voters, add a member instead of replacing one. A new member may
+        // rebuild its state from the log instead of copying the chosen state, so a replacement
+        // could leave the voters tied.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

@@ -101,7 +101,10 @@ public final class DoctorCommand extends Subcommand {
                                 () -> StoredBackups.at(destination, streams().environment()))));
     }
 
-    /** The options of this command line that say who the user is. They name no secret. */
+    /**
+     * The authentication options of this command line, with their values. They are safe to print:
+     * the values are names and paths, never secrets.
+     */
     private List<String> credentials() {
         List<String> words = new ArrayList<>();
         for (String option : CREDENTIALS) {

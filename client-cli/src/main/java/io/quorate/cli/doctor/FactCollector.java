@@ -32,9 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks all members for their facts at once. It begins with the endpoints, and asks each member that
- * an answer names at its own address and through the node that has named it. So a silent member
- * delays no other, and one endpoint is enough. One thread uses a collector, once.
+ * Asks all members for their facts, concurrently. It starts with the endpoints. Each other member
+ * that a response lists is asked both directly and through the node that listed it. So an
+ * unresponsive member delays no other, and one endpoint is enough. A collector is used once, by one
+ * thread.
  */
 final class FactCollector {
 
@@ -42,12 +43,15 @@ final class FactCollector {
     private static final int RELAYS_MAX = 3;
 
     /**
-     * How many fifths of the timeout a member gets after the first answer, which may need a slow
-     * sign-in.
+     * How long to wait for the other members after the first response, in fifths of the timeout.
+     * The first response gets the whole timeout, because it may include a slow sign-in.
      */
     private static final int WAIT_FIFTHS = 3;
 
-    /** The errors of a node that runs. Without a leader, it cannot confirm a lack of rights. */
+    /**
+     * The errors that prove that a node is running. {@code NOT_CONFIRMED} is one: a node returns it
+     * when it has no leader to confirm that the caller lacks a permission.
+     */
     private static final Set<Reason> REFUSALS =
             EnumSet.of(
                     Reason.UNAUTHENTICATED,
@@ -65,7 +69,7 @@ final class FactCollector {
     private final Map<String, Facts.Answer> answers = new TreeMap<>();
     private final Map<String, KvException> errors = new LinkedHashMap<>();
 
-    /** The members for which each open request may still bring facts. */
+    /** The target member of each forwarded request that is still in flight. */
     private final List<String> awaited = new ArrayList<>();
 
     private long deadlineNanos;
@@ -77,7 +81,8 @@ final class FactCollector {
     }
 
     /**
-     * The facts of the nodes that answer within the timeout, without the operator's.
+     * Collects the facts of the nodes that answer within the timeout. The fields that come from the
+     * operator's options, such as {@code gone}, are left empty.
      *
      * @throws KvException if the cluster refuses the user, or after Ctrl-C
      */
@@ -190,7 +195,11 @@ final class FactCollector {
         return why;
     }
 
-    /** A relay of an older release passes on only the status, even of a newer member. */
+    /**
+     * Records an answer. Of two answers from one member, keeps the one with full facts: a
+     * forwarding node of an older release passes on only the status, even if the member itself is
+     * newer.
+     */
     private void add(Facts.Answer answer) {
         long nowNanos = System.nanoTime();
         if (deadlineNanos - nowNanos > waitNanos) deadlineNanos = nowNanos + waitNanos;
@@ -204,8 +213,9 @@ final class FactCollector {
     }
 
     /**
-     * A wrong login must not pass for a cluster that is down. A node of an earlier epoch refuses a
-     * good token too, so a refused credential counts only if no established member accepts it.
+     * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
+     * A node left in an earlier epoch rejects even a valid token, so rejected credentials count
+     * only if no member with a confirmed data directory has accepted them.
      */
     private void requireAccess() {
         boolean isAccepted =
@@ -233,7 +243,7 @@ final class FactCollector {
 
     private static Facts.Failure.Kind kindOf(KvException why) {
         if (why.facts().contains(ClusterHealth.LOST_DISK)) return Facts.Failure.Kind.WIPED;
-        // Only something that runs can fail a handshake.
+        // A failed TLS handshake proves that a process is running at the address.
         return REFUSALS.contains(why.reason()) || why.facts().contains(HandshakeErrors.PREFIX)
                 ? Facts.Failure.Kind.DENIED
                 : Facts.Failure.Kind.SILENT;

@@ -14,15 +14,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * All that a diagnosis rests on.
+ * All input to a diagnosis: the nodes' responses, and what the operator has specified.
  *
  * @param time when the doctor began to ask
  * @param endpoints the addresses that the operator has given
  * @param answers at most one for each node of each cluster
  * @param failures the addresses at which no node has answered
- * @param gone the members that the operator calls gone for good
+ * @param gone the members that the operator has declared permanently lost with {@code --gone}
  * @param inspected the reports of {@code kvd --inspect}
- * @param reportFiles the files from which those were read
+ * @param reportFiles the files from which the {@code inspected} reports were read
  */
 record Facts(
         Instant time,
@@ -34,7 +34,10 @@ record Facts(
         List<Path> reportFiles,
         Optional<Backups> backups) {
 
-    /** {@code address} is where the node has answered itself; empty if another has forwarded. */
+    /**
+     * One node's response. {@code address} is where the node answered directly; empty if another
+     * node forwarded the request.
+     */
     record Answer(Optional<String> address, MemberFacts facts) {
 
         String id() {
@@ -50,7 +53,11 @@ record Facts(
 
         private static final Pattern REPLACED = Pattern.compile("kvctl member replace ([\\w.-]+) ");
 
-        /** The node that has lost its data directory, which its refusal names from 0.5.0 on. */
+        /**
+         * The id of the node that has lost its data directory, parsed from the node's error
+         * message. Empty for other failures, and for releases before 0.5.0, whose message lacks the
+         * id.
+         */
         Optional<String> wipedNode() {
             return REPLACED.matcher(why)
                     .results()
@@ -61,16 +68,19 @@ record Facts(
 
         enum Kind {
             SILENT,
-            /** A node runs there, and says that it has lost its data directory. */
+            /** A node is running at the address, and says that it has lost its data directory. */
             WIPED,
-            /** A node runs there, and refuses the request or its credential. */
+            /**
+             * A node is running at the address, but refuses the request or the caller's
+             * credentials.
+             */
             DENIED
         }
     }
 
     record Backups(String destination, StoredBackups stored) {}
 
-    /** These facts, if some more members were gone. */
+    /** A copy of these facts in which the members {@code more} are also declared gone. */
     Facts withGone(Collection<String> more) {
         var all = new TreeSet<>(gone);
         all.addAll(more);

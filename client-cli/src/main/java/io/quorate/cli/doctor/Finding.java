@@ -3,11 +3,11 @@ package io.quorate.cli.doctor;
 import java.util.List;
 
 /**
- * One thing that is wrong, or that will hurt later.
+ * One result of a diagnosis: a present fault, or a warning of future trouble.
  *
- * @param cause whole sentences
- * @param cost whole sentences
- * @param steps alternative ways on, the best first; at least one
+ * @param cause what is wrong, in whole sentences
+ * @param cost the impact, in whole sentences
+ * @param steps alternative remedies, the best first; at least one
  */
 record Finding(
         Kind kind,
@@ -17,7 +17,10 @@ record Finding(
         List<String> keyspaces,
         List<Step> steps) {
 
-    /** The worst first. The warnings begin at {@link #OLDER_RELEASE}. */
+    /**
+     * The kinds of finding, most severe first. Those before {@link #OLDER_RELEASE} are faults, and
+     * the rest are warnings.
+     */
     enum Kind {
         NO_ANSWER,
         STALE_MEMBER,
@@ -64,7 +67,7 @@ record Finding(
         return kind.compareTo(Kind.OLDER_RELEASE) < 0;
     }
 
-    /** Whether this warning only distracts while a fault lasts. */
+    /** Whether this is a minor warning, which the text output hides while there is any fault. */
     boolean canWait() {
         return kind.compareTo(Kind.SINGLE_COPY) >= 0;
     }

@@ -25,10 +25,13 @@ final class GroupState {
     final List<String> keyspaces;
     private final ClusterView cluster;
 
-    /** The replicas of the nodes that take part, by the nodes' ids. */
+    /**
+     * The group's replicas on the nodes that answered and still take part in replication, by node
+     * id.
+     */
     private final SortedMap<String, GroupReplicaFacts> replicas = new TreeMap<>();
 
-    /** The membership in the latest log. */
+    /** The group's membership according to the replica with the most up-to-date log. */
     private final Group latest;
 
     GroupState(ClusterView cluster, LocationFacts location, List<String> keyspaces) {
@@ -65,7 +68,10 @@ final class GroupState {
         return number() == Groups.FIRST;
     }
 
-    /** The number of the group's partition, from 0 on; empty if it has a whole keyspace. */
+    /**
+     * The index, from 0, of the keyspace partition that this group holds; empty if the keyspace is
+     * not partitioned.
+     */
     Optional<String> partition() {
         if (!location.getPartition()) return Optional.empty();
         int index = cluster.groups(group -> group.keyspaces.equals(keyspaces)).indexOf(this);
@@ -84,7 +90,7 @@ final class GroupState {
         return replicas.keySet().stream().filter(id -> holds.test(replicas.get(id))).toList();
     }
 
-    /** The old voters, and the new ones while both decide together. */
+    /** The group's voters. During joint consensus, both the old and the new voters. */
     List<String> voters() {
         return voterSets().flatMap(List::stream).distinct().toList();
     }
@@ -101,7 +107,7 @@ final class GroupState {
         return Stream.concat(planned.stream(), voters().stream()).distinct().sorted().toList();
     }
 
-    /** Why the group does not have the cluster's members yet; empty if it has them. */
+    /** Why this group has not yet adopted the cluster's latest membership; empty if it has. */
     String whyBehind() {
         return latest.getWhyBehind();
     }
@@ -117,7 +123,10 @@ final class GroupState {
                                         .findAny());
     }
 
-    /** Whether a member runs, and says nothing about its replicas. */
+    /**
+     * Whether a member is running but has not reported its replica of this group, because it is
+     * unreachable or runs an older release.
+     */
     private boolean runsUnseen(String id) {
         return !replicas.containsKey(id)
                 && cluster.node(id)
@@ -134,7 +143,10 @@ final class GroupState {
         return isFlexible ? Math.min(majority, latest.getWriteQuorum()) : majority;
     }
 
-    /** Whether these voters alone could have acknowledged a write. */
+    /**
+     * Whether the voters that match {@code counts} form a write quorum, and so could have
+     * acknowledged a write without the others.
+     */
     boolean hasWriteQuorum(Predicate<String> counts) {
         return voterSets().anyMatch(set -> set.stream().filter(counts).count() >= writeQuorum(set));
     }
@@ -169,7 +181,9 @@ final class GroupState {
                 .filter(node -> cluster.takesPart(node) && !node.facts().getFrozen())
                 .isEmpty()) return false;
         GroupReplicaFacts replica = replicas.get(id);
-        // A member is about to open a new group, and a store that did not open gets a snapshot.
+        // A member with no replica yet counts as a voter, because it is about to open the new
+        // group. So does a replica whose store failed to open, if an intact voter can send it a
+        // snapshot.
         return replica == null
                 || (replica.getGroup().getRole() != Role.MENDING
                         && (!replica.getUnopened() || hasIntactVoter()));
@@ -184,7 +198,10 @@ final class GroupState {
         return !location.getLost() && !canElect() && !goesOn;
     }
 
-    /** Whether the group has a majority only with a damaged replica that the others will repair. */
+    /**
+     * Whether the group can reach a write quorum only by counting a damaged replica, which the
+     * other replicas are going to repair.
+     */
     boolean needsRepairForMajority() {
         List<String> damaged = where(GroupReplicaFacts::getCorrupt);
         return !damaged.isEmpty()
@@ -194,11 +211,15 @@ final class GroupState {
                 && !hasWriteQuorum(id -> canVote(id) && !damaged.contains(id));
     }
 
-    /** Whether no node that runs has an undamaged replica, or is about to open one. */
+    /**
+     * Whether the group has no usable replica: no running node has an undamaged replica or is about
+     * to open one.
+     */
     boolean hasNoCopy() {
         if (location.getLost()) return true;
         if (holders().stream().anyMatch(this::runsUnseen)) return false;
-        // The target of a move is no holder yet, but may have the data.
+        // Check all replicas, not only holders(): the target of a replica move is not listed there
+        // yet, but may already have the data.
         if (!where(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0).isEmpty())
             return false;
         return !where(GroupReplicaFacts::getCorrupt).isEmpty()
@@ -207,7 +228,8 @@ final class GroupState {
     }
 
     /**
-     * For a lost group, the removed nodes that still serve its keys. The latest log comes first.
+     * If all members have lost this group's data: the removed nodes that can still serve its keys,
+     * most up-to-date log first. Otherwise empty.
      */
     List<Node> formerHolders() {
         if (!location.getLost() || location.getDeleting()) return List.of();
@@ -217,7 +239,7 @@ final class GroupState {
                         .toList());
     }
 
-    /** Those of some nodes that serve the group's keys. The latest log comes first. */
+    /** The given nodes that can serve this group's keys, most up-to-date log first. */
     List<Node> servedBy(List<Node> nodes) {
         return nodes.stream()
                 .filter(node -> hasIntact(node, Groups.FIRST) && hasIntact(node, number()))
@@ -254,7 +276,11 @@ final class GroupState {
                 || revision - own.getRevision() > ClusterHealth.LAG_REVISIONS_MAX;
     }
 
-    /** The latest state decides: a replica that lags or was removed may not know of the end. */
+    /**
+     * Whether the replicas have diverged with no majority agreeing. Only the member that has
+     * applied the most entries is believed: a lagging or removed replica may not know that the
+     * divergence was resolved.
+     */
     boolean isDivided() {
         return where(replica -> !replica.getCorrupt()).stream()
                 .filter(cluster::isMember)
@@ -264,7 +290,11 @@ final class GroupState {
                 .isPresent();
     }
 
-    /** A store that did not open asks those that it hears from, and only a voter campaigns. */
+    /**
+     * Whether some voter has an intact replica. Only a voter can repair a replica whose store
+     * failed to open: that replica asks the nodes that contact it for a snapshot, and only voters
+     * contact it, when they campaign.
+     */
     private boolean hasIntactVoter() {
         return !hasNoCopy()
                 && !Collections.disjoint(voters(), where(replica -> !replica.getCorrupt()));

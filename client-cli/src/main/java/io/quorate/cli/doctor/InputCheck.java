@@ -9,7 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds what the operator has given that contradicts the cluster, so that no advice is safe. */
+/**
+ * Checks the operator's {@code --endpoints}, {@code --gone} and {@code --inspected} against what
+ * the cluster reports. If they contradict it, no advice would be safe.
+ */
 final class InputCheck {
 
     private InputCheck() {}
@@ -110,7 +113,8 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // A node without a log knows only the first members.
+        // Skip the membership check if no log has any entries: the nodes then know only the initial
+        // members, and this one may have been added later.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

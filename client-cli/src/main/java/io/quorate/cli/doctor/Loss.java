@@ -6,30 +6,39 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a step gives up of one keyspace.
+ * The data that one keyspace loses if the operator takes a step.
  *
- * @param changes with {@link Extent#KNOWN}: about how many
- * @param isOfPartitions whether it concerns only some partitions of the keyspace
+ * @param changes with {@link Extent#KNOWN}: roughly how many changes are lost
+ * @param isOfPartitions whether the loss affects only some partitions of the keyspace
  */
 record Loss(String keyspace, Extent extent, long changes, boolean isOfPartitions) {
 
-    /** Stands for the name of a keyspace if no member tells which there are. */
+    /** The wildcard that replaces a keyspace's name when no member can list the keyspaces. */
     static final String EVERY_KEYSPACE = "*";
 
-    /** The writes that the replicas which go on lack, in keyspaces that they may not even know. */
+    /**
+     * The loss of any writes that the surviving replicas lack, in all keyspaces, including
+     * keyspaces that the survivors have never heard of.
+     */
     static final Loss IN_EVERY_KEYSPACE = new Loss(EVERY_KEYSPACE, Extent.UNREPLICATED, 0, false);
 
-    /** Each extent includes the ones before it. */
+    /** How much is lost, in increasing order. Each value includes the losses of those before it. */
     enum Extent {
-        /** The writes that the replicas which go on have not received, if there are any. */
+        /** Any writes that the surviving replicas have not received. There may be none. */
         UNREPLICATED,
-        /** Changes that a reachable member or a backup is known to have. */
+        /**
+         * Changes that the step loses, although a reachable member or a backup is known to have
+         * them.
+         */
         KNOWN,
         /** All keys. */
         ALL
     }
 
-    /** One loss for each keyspace, the greatest, ascending by name. */
+    /**
+     * Merges losses into one per keyspace, with the greatest extent and the sum of the changes. The
+     * result is sorted by keyspace name.
+     */
     static List<Loss> merge(Collection<Loss> losses) {
         SortedMap<String, Loss> byName = new TreeMap<>();
         losses.forEach(loss -> byName.merge(loss.keyspace, loss, Loss::plus));

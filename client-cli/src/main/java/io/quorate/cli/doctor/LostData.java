@@ -23,7 +23,8 @@ final class LostData {
         List<Finding> findings = new ArrayList<>();
         SortedMap<String, List<GroupState>> byKeyspace = new TreeMap<>();
         for (GroupState group : cluster.groups(group -> !group.isFirst() && group.hasNoCopy())) {
-            // A member that may come back is started first, and a lost one is first replaced.
+            // Report the group as lost only if all members that should hold it are up. Otherwise
+            // the advice is first to start the absent member, or to replace it if it is lost.
             boolean isFinal =
                     group.holders().stream()
                             .allMatch(
@@ -64,7 +65,8 @@ final class LostData {
                         ? Words.count(groups.size(), "partition") + " of '" + name + "'"
                         : "'" + name + "'";
         List<Step> steps = new ArrayList<>();
-        // 'keyspace recover' gives up only stores with damaged files, and not wrong states.
+        // 'keyspace recover' discards only stores with damaged files. It does not help if a replica
+        // is readable but has the wrong state: that needs a restore of the cluster.
         if (groups.stream()
                 .allMatch(
                         state ->
@@ -117,7 +119,10 @@ final class LostData {
                 || (replica.getRole() == Role.OUTSIDER && replica.getAppliedIndex() == 0);
     }
 
-    /** Begins lost groups again with the keys of removed nodes, which serve eventual reads. */
+    /**
+     * The step that recreates lost groups, and refills them with keys exported from removed nodes.
+     * A removed node still serves the eventual reads that the export needs.
+     */
     private static Step copyFromFormerHolders(ClusterView cluster, List<GroupState> groups) {
         var commands = new Commands(cluster);
         String name = groups.getFirst().location.getKeyspace();
@@ -144,7 +149,10 @@ final class LostData {
                 .tearing(Restores.tornByRestore(cluster, groups));
     }
 
-    /** Sentences on the disks of former members from which no step takes the keys. */
+    /**
+     * Advice to first start each stopped node whose {@code kvd --inspect} report shows a replica of
+     * a lost group. No step can export keys from a stopped node. Empty if there is no such node.
+     */
     private static String otherCopies(ClusterView cluster, List<GroupState> groups) {
         var text = new StringBuilder();
         List<Integer> lost =
@@ -161,7 +169,11 @@ final class LostData {
         return text.toString();
     }
 
-    /** The keyspaces that keep their parts of transactions with some lost groups, and those. */
+    /**
+     * The keyspaces in which losing the groups {@code lost} may leave cross-group transactions
+     * partly applied: those of the surviving groups that shared transactions with a lost group, and
+     * those of the lost groups. Empty if no surviving group shared any.
+     */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
                 cluster.groups(
@@ -192,8 +204,10 @@ final class LostData {
     }
 
     /**
-     * A former replica that a recovery has left behind transfers no keys, and the ring does not
-     * give it up while it runs. It still serves an export.
+     * The step that recovers a quorum keyspace. It first stops any former replica that a cluster
+     * recovery has excluded: that replica never transfers its keys, yet the keyspace keeps waiting
+     * for it while it runs. If the replica can still serve an export, its keys are exported before,
+     * and imported afterwards.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -10,10 +10,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds the groups that can elect no leader, and ranks the ways to go on without their voters. */
+/**
+ * Finds the groups that cannot elect a leader, and ranks the ways to recover without their missing
+ * voters.
+ */
 final class LostMajority {
 
-    /** The cluster version from which a recovery keeps whole logs, and needs no placement. */
+    /**
+     * The first cluster version in which a recovery from a lost majority keeps uncommitted log
+     * entries, and also works in clusters that do not use placement.
+     */
     static final int VERSION_WITH_SAFE_RECOVERY = 10;
 
     private final ClusterView cluster;
@@ -71,14 +77,18 @@ final class LostMajority {
     }
 
     /**
-     * Whether a restart without scrubs has not kept a store from its damage, and may fail again.
+     * Whether a member that was restarted with {@code --scrub-rate 0} has run into damaged data
+     * anyway. A recovery that relies on another such restart may then fail too.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
                 .anyMatch(node -> node.facts().getNeverScrubs() && !isIntact(node));
     }
 
-    /** Whether the data has gone with some members, and the others could only begin again. */
+    /**
+     * Whether all data was lost with the members declared gone: every remaining member has a new,
+     * empty data directory, and could only start an empty cluster.
+     */
     private static boolean hasOnlyEmptyMembers(ClusterView cluster) {
         return !cluster.hasLog()
                 && !cluster.in(Node.State.GONE).isEmpty()
@@ -126,8 +136,8 @@ final class LostMajority {
     }
 
     /**
-     * Whether a way is better for a member than to go on as the sole survivor, which takes three
-     * commands on its machine.
+     * Whether {@code way} keeps {@code node} and is preferable to restarting that node as the sole
+     * survivor, which takes three commands on the node's machine.
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;
@@ -137,7 +147,10 @@ final class LostMajority {
                 || node.facts().getFrozen();
     }
 
-    /** While group 1 has its majority, an election that is under way counts as a repair too. */
+    /**
+     * Whether a group has a damaged replica that its other replicas will repair. That needs a
+     * leader, but while group 1 has its majority, a group that is still electing one counts too.
+     */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())
                 && !group.lacksMajority()
@@ -161,7 +174,10 @@ final class LostMajority {
                 && node.facts().getGroups(0).getLastIndex() > 0;
     }
 
-    /** Whether a member could take part after a restart, until something reads its damage. */
+    /**
+     * Whether a restart would let a member with damaged stores take part in a recovery. Its stores
+     * would open again, and work until something reads the damaged data.
+     */
     private static boolean opensAgain(Node node) {
         return hasLog(node)
                 && node.facts().getGroupsList().stream()
@@ -185,7 +201,10 @@ final class LostMajority {
                 && node.replica(Groups.FIRST).filter(LostMajority::isDamaged).isEmpty();
     }
 
-    /** The recovery or promotion by which some members of a site can go on, if there is one. */
+    /**
+     * The recovery or standby promotion that would continue the cluster with the running members of
+     * {@code site} that match {@code takesPart}; empty if neither is possible.
+     */
     private Optional<Survivors> inSite(String site, Predicate<Node> takesPart) {
         List<Node> members = cluster.membersOf(site);
         List<Node> kept =
@@ -203,7 +222,10 @@ final class LostMajority {
                 : Optional.empty();
     }
 
-    /** With placement, kvd takes only a node that is too damaged for any other way. */
+    /**
+     * Whether {@code kvd --sole-survivor} would accept this node. In a cluster with placed
+     * replicas, kvd accepts only a node that is too damaged to join an online recovery.
+     */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))
             return cluster.facts.inspected().stream()

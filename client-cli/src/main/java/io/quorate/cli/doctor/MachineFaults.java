@@ -11,13 +11,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Finds what is wrong with the machines of the members that are up, and between them. */
+/**
+ * Finds the faults of running members' machines (disk, file limit, clock, certificates), and of the
+ * network between them.
+ */
 final class MachineFaults {
 
-    /** A member takes writes again with 160 MiB free, and needs some room beyond that. */
+    /**
+     * How much disk space the operator is told to free. A member accepts writes again at 160 MiB
+     * free, and this adds headroom.
+     */
     private static final long FREE_BYTES = 256L << 20;
 
-    /** From this offset on, a member no longer trusts its own clock. */
+    /** The clock offset beyond which a member stops trusting its own clock. */
     private static final long CLOCK_OFFSET_MICROS_MAX = 250_000;
 
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);

@@ -15,26 +15,32 @@ import java.util.Optional;
  *
  * @param listing its entry in the cluster's membership; only the id if it has none
  * @param address where kvctl reaches it, or else the address that it announces; empty if unknown
- * @param facts what it has said, or what its inspected directory shows; else the default instance
+ * @param facts what the node has reported, or what {@code kvd --inspect} found in its data
+ *     directory; otherwise the protobuf default instance
  * @param detail why it is in this state; may be empty
  */
 record Node(Member listing, State state, String address, MemberFacts facts, String detail) {
 
     enum State {
         UP,
-        /** It answers, but its release tells only its status. */
+        /** The node answers, but runs an older release that reports only its status. */
         OLDER_RELEASE,
-        /** It runs, and kvctl gets no facts from it. */
+        /** The node is known to be running, but kvctl cannot get its facts. */
         UNREACHABLE,
-        /** It does not answer, and may come back with its data. */
+        /** The node does not answer, but may come back with its data. */
         SILENT,
-        /** The operator says that it will never come back. */
+        /** The operator has declared with {@code --gone} that the node will never come back. */
         GONE,
-        /** It has lost its data directory. */
+        /** The node has lost its data directory. */
         WIPED,
-        /** Its inspected directory is too damaged to start. */
+        /**
+         * {@code kvd --inspect} shows that the node's data directory is too damaged to start from.
+         */
         DAMAGED,
-        /** It runs, although the cluster has gone on without it. */
+        /**
+         * The node is still running, although it was removed, or excluded by a recovery or a
+         * promotion.
+         */
         REMOVED
     }
 
@@ -46,17 +52,17 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
         return state == other;
     }
 
-    /** Whether it is a member that has answered. */
+    /** Whether this node is a member and has answered the doctor. */
     boolean isUp() {
         return is(State.UP) || is(State.OLDER_RELEASE);
     }
 
-    /** Whether it will never take part again as it is. */
+    /** Whether this node can never rejoin the cluster with its present data. */
     boolean isLost() {
         return is(State.GONE) || is(State.WIPED) || is(State.DAMAGED) || is(State.REMOVED);
     }
 
-    /** Whether the membership lists it. */
+    /** Whether the cluster's membership lists this node. */
     boolean isMember() {
         return listing.getStanding() != Standing.STANDING_UNSPECIFIED;
     }
@@ -65,7 +71,9 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
         return listing.getStanding() == Standing.STANDING_VOTER;
     }
 
-    /** Whether it is a member, and stays one after the change that is under way. */
+    /**
+     * Whether this node is a member, and will still be one after any membership change in progress.
+     */
     boolean stays() {
         return isMember() && listing.getNext() != Standing.STANDING_GONE;
     }

@@ -16,12 +16,18 @@ import io.quorate.v1.Role;
 import io.quorate.v1.Standing;
 import io.quorate.v1.StatusResponse;
 
-/** Gives the form of a member's facts to what says less: a status, or an inspected directory. */
+/**
+ * Builds {@code MemberFacts} from less complete sources: an older release's status response, or a
+ * {@code kvd --inspect} report.
+ */
 final class PartialFacts {
 
     private PartialFacts() {}
 
-    /** The facts of a member of an older release, with its replica of group 1. */
+    /**
+     * Builds facts from the status response of a member of an older release. They describe only its
+     * replica of group 1.
+     */
     static MemberFacts ofStatus(StatusResponse status) {
         var facts = MemberFacts.newBuilder().setStatus(status);
         Group.Builder group =
@@ -42,12 +48,17 @@ final class PartialFacts {
         return facts.build();
     }
 
-    /** The node that a report is of; empty if the report does not say. */
+    /**
+     * The id of the node whose data directory a report describes; empty if the report does not say.
+     */
     static String idOf(DirectoryReport report) {
         return report.hasNodeId() ? report.getNodeId() : report.getConfiguredNodeId();
     }
 
-    /** The facts of a node that is down. A replica whose log is unknown counts as corrupt. */
+    /**
+     * Builds facts for a stopped node from its {@code kvd --inspect} report. A replica whose last
+     * log index is unknown counts as corrupt.
+     */
     static MemberFacts ofDirectory(DirectoryReport report) {
         var facts = MemberFacts.newBuilder().setRemoved(report.getRemoved() || report.getFenced());
         facts.getStatusBuilder()
@@ -70,7 +81,8 @@ final class PartialFacts {
             boolean isWhole =
                     ring.getStoreDamage().isEmpty() && report.getJournal().getHolesCount() == 0;
             facts.addRingsBuilder().setGroup(ring.getGroup()).setServing(isWhole);
-            // The report has no settings. With W=1, each loss is announced.
+            // The report lacks the keyspace's quorum sizes. Assume W=1, the worst case, so that the
+            // doctor warns of every possible loss of writes.
             directory.addLocations(
                     location(ring)
                             .addReplicas(idOf(report))

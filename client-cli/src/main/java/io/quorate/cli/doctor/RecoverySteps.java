@@ -5,13 +5,18 @@ import io.quorate.v1.GroupReplicaFacts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Spells out the actions by which a cluster goes on with some survivors. */
+/**
+ * Builds the step, with all its commands, that continues a cluster with a chosen set of surviving
+ * members.
+ */
 record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
 
     Step step() {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
-        // After a sole survivor, the keyspace waits for 'keyspace recover', whose step says this.
+        // Add the advice on refilling emptied quorum keyspaces from a backup, except for a sole
+        // survivor. There such a keyspace waits for 'keyspace recover', and that later step gives
+        // the advice.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -112,7 +117,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
                 .toList();
     }
 
-    /** The survivors that can take the command. A member refuses names that it has never seen. */
+    /**
+     * The survivors to send the recovery command to. Prefers those that know every node in {@link
+     * #neverAdded}, because a member refuses a command that names a node it has never seen.
+     */
     private List<Node> coordinators() {
         List<Node> informed =
                 way.kept().stream()
@@ -126,8 +134,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The members to name as lost. If they were all removed already, a recovery in a later epoch
-     * names none: it would take those that the last one has removed for a repeat of that.
+     * The members that the recovery command names as lost: normally {@code stopped}. If that is
+     * empty, the already removed voters of the groups without a majority. But a cluster that has
+     * recovered before names none of those, since naming the members that the last recovery removed
+     * would look like a retry of that recovery.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

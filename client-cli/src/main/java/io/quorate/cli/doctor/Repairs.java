@@ -17,7 +17,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds what the cluster mends or completes by itself, and what is stuck in that. */
+/**
+ * Finds the problems that the cluster resolves by itself, such as elections, repairs and replica
+ * moves, and reports those that are stuck.
+ */
 final class Repairs {
 
     private static final Duration MOVE_AGE_MAX = Duration.ofMinutes(30);
@@ -43,12 +46,15 @@ final class Repairs {
         return repairs.findings;
     }
 
-    /** A placed group or ring, as the leader of group 1 sees it. */
+    /** The placement status of a group or quorum keyspace, as the leader of group 1 reports it. */
     static Optional<PlacedGroup> placed(ClusterView cluster, int group) {
         return allPlaced(cluster).filter(placedGroup -> placedGroup.getNumber() == group).findAny();
     }
 
-    /** Whether the leader of group 1 has yet to hear that a member is up and has disk space. */
+    /**
+     * Whether the leader of group 1 would refuse to move a replica to {@code node}, because it
+     * still believes that the node is down or has a full disk.
+     */
     static boolean leaderRefusesAsTarget(ClusterView cluster, Node node) {
         return placementAtLeader(cluster).stream()
                 .flatMap(placement -> placement.getMembersList().stream())

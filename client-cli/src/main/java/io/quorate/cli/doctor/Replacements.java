@@ -24,7 +24,8 @@ final class Replacements {
     private Replacements() {}
 
     static List<Finding> of(ClusterView cluster) {
-        // A change that waits for a lost newcomer ends only when that one is replaced.
+        // List the lost members that are still joining first: the membership change that waits for
+        // such a member cannot finish until the member is replaced.
         List<Node> lost =
                 cluster
                         .where(node -> node.stays() && (node.isLost() || isStranded(cluster, node)))
@@ -71,7 +72,11 @@ final class Replacements {
                         steps));
     }
 
-    /** A node needs that file only for members whose disks the log has not recorded yet. */
+    /**
+     * If the file {@code peers} is all that keeps a node from starting, advises moving the file
+     * away. It stores the other members' disk ids, and is needed only for those that the log has
+     * not recorded yet.
+     */
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)
                 .filter(
@@ -87,7 +92,10 @@ final class Replacements {
                                         List.of(node.id())));
     }
 
-    /** Whether a member is frozen for a promotion that nobody needs any more. It never thaws. */
+    /**
+     * Whether a member has frozen its logs for a promotion that is no longer needed, because group
+     * 1 has a majority. Such a member stays frozen forever, so it must be replaced.
+     */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
                 && !cluster.first().lacksMajority()
@@ -110,14 +118,17 @@ final class Replacements {
                 cluster.rings(
                         ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
-            // The leader also counts the copies that a ring lacks.
+            // When the leader checks whether this change may lose writes, it also counts the
+            // replicas that the keyspace is already missing. If W or more are missing, the command
+            // needs --force.
             forces |=
                     ring.w() > 1
                             && ring.location().getCopies() - ring.complete().size() >= ring.w();
         }
         var commands = new Commands(cluster);
         List<Action> actions = new ArrayList<>(Commands.stop(List.of(old)));
-        // An empty new replica would keep 'keyspace recover' from giving up a damaged group.
+        // If a lost group lives on all members, remove the member instead of replacing it. The new
+        // member's empty replica would keep 'keyspace recover' from discarding the damaged group.
         boolean removes = lostGroups.stream().anyMatch(group -> !group.isPlaced());
         String id = commands.newName(old.id());
         String address = old.listing().getPeerAddress();
@@ -146,7 +157,10 @@ final class Replacements {
         return step.losing(losses).tearing(LostData.partners(cluster, lostGroups));
     }
 
-    /** Replaces a member that must keep running meanwhile, to hand over its keys. */
+    /**
+     * The step that replaces a live member, which must keep running during the replacement to
+     * transfer its keys.
+     */
     static Step ofRunning(ClusterView cluster, Node old) {
         var commands = new Commands(cluster);
         String id = commands.newName(old.id());

@@ -22,14 +22,20 @@ final class Restores {
 
     private Restores() {}
 
-    /** The last backup of this cluster's history or its ancestors. Without facts, the newest. */
+    /**
+     * Chooses the backup to restore: the latest of this cluster's current history (timeline) or of
+     * one that it descends from. If no node has a log to identify the cluster by, chooses the
+     * newest backup.
+     */
     static Optional<StoredBackups.Summary> choose(ClusterView cluster) {
         if (cluster.facts.backups().isEmpty()) return Optional.empty();
         StoredBackups stored = cluster.facts.backups().get().stored();
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // A cluster that has begun again has its old id. An inspected directory shows no history.
+        // No history ids are known, as when the facts come from 'kvd --inspect'. The cluster id
+        // alone is weak evidence, because a wiped and recreated cluster has the same id. So reject
+        // a backup that has history ids if this cluster's version is too old to have any.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -58,7 +64,10 @@ final class Restores {
         return backup.lineage().isEmpty() ? 0 : backup.lineage().getLast().id();
     }
 
-    /** What an ancestor has saved after the backup that was restored is another cluster's. */
+    /**
+     * Whether a backup is from this cluster's own past. If this cluster was restored from another
+     * one, the backups that the other cluster saved after the restored backup do not count.
+     */
     private static boolean precedes(StoredBackups.Source backup, ClusterView cluster) {
         MemberFacts own = cluster.census.reference();
         long history = historyOf(backup);
@@ -81,7 +90,10 @@ final class Restores {
                                                 destination(cluster)));
     }
 
-    /** How many changes the backup has beyond a replica; negative if the replica may have more. */
+    /**
+     * How many revisions the chosen backup is ahead of a replica; negative if the replica may be
+     * ahead. Each unapplied log entry counts as one revision of the replica.
+     */
     static long changesBeyond(ClusterView cluster, GroupReplicaFacts replica) {
         Group own = replica.getGroup();
         long unapplied = Math.max(0, replica.getLastIndex() - own.getAppliedIndex());
@@ -92,7 +104,10 @@ final class Restores {
                 - (own.getRevision() + unapplied);
     }
 
-    /** Whether the backup has more than the replicas of some group, and no replica has more. */
+    /**
+     * Whether restoring the chosen backup keeps more data than a recovery: the backup is ahead of
+     * all replicas of some group, and behind no replica of any group.
+     */
     static boolean keepsMost(ClusterView cluster) {
         List<Node> holders = cluster.where(node -> node.facts().getGroupsCount() > 0);
         LongSummaryStatistics leads =
@@ -158,7 +173,10 @@ final class Restores {
                 .losing(losses);
     }
 
-    /** Adds to a step that empties quorum keyspaces how to get their keys from a backup. */
+    /**
+     * If a step empties quorum keyspaces, appends to its summary how to copy their keys back from a
+     * backup.
+     */
     static Step withRingsFromBackup(ClusterView cluster, Step step) {
         Optional<StoredBackups.Summary> backup = choose(cluster);
         List<RingState> emptied =
@@ -171,7 +189,10 @@ final class Restores {
         return step.withSummary(step.summary() + " " + copyOut(cluster, names, "--r 1"));
     }
 
-    /** The empty quorum keyspaces that a backup from before a recovery or a promotion has. */
+    /**
+     * The quorum keyspaces that a recovery or a promotion may have emptied: they have no keys, but
+     * are in the chosen backup, which predates that event.
+     */
     static List<RingState> emptiedRings(ClusterView cluster) {
         List<Long> histories = cluster.census.reference().getHistoriesList();
         Optional<StoredBackups.Source> backup =
@@ -205,7 +226,10 @@ final class Restores {
         return saved.stream().filter(group -> !present.contains(group)).toList();
     }
 
-    /** How to get keys from a backup that 'keyspace restore' cannot take out of it. */
+    /**
+     * Instructions for copying keys out of a backup through a temporary node, for data that {@code
+     * keyspace restore} cannot extract: a quorum keyspace or a single partition.
+     */
     static String copyOut(ClusterView cluster, String what, String exportFlags) {
         return ("If a backup has %s, copy its keys once the cluster works again. 'kvctl backup"
                         + " restore %s --initial-cluster tmp=127.0.0.1:7299' prints how to"
@@ -219,7 +243,10 @@ final class Restores {
         return cluster.facts.backups().map(Facts.Backups::destination).orElse("DEST");
     }
 
-    /** What a backup can do for a lost group beyond {@link #ofKeyspace}; may be empty. */
+    /**
+     * Advice on getting a lost group's keys from a backup in the cases that {@link #ofKeyspace}
+     * does not cover; empty if there is nothing to add.
+     */
     static String hint(ClusterView cluster, GroupState group) {
         if (cluster.facts.backups().isEmpty())
             return "With --backups DEST, the doctor looks for a backup.";
@@ -234,7 +261,10 @@ final class Restores {
                 .formatted(group.location.getKeyspace());
     }
 
-    /** A node without a log does not know which keyspaces there were. */
+    /**
+     * Widens a loss to all keyspaces. Used when the nodes' logs are empty, so that nobody knows
+     * which keyspaces existed.
+     */
     private static Loss ofEveryKeyspace(Loss loss) {
         return new Loss(Loss.EVERY_KEYSPACE, loss.extent(), loss.changes(), false);
     }
@@ -267,7 +297,10 @@ final class Restores {
                 : group.losses(Loss.Extent.UNREPLICATED, 0);
     }
 
-    /** Restores a keyspace of one group that has lost all its keys, if the backup has it. */
+    /**
+     * The step that restores an unpartitioned keyspace from the backup after its group has lost all
+     * keys; empty if the backup lacks that group.
+     */
     static Optional<Step> ofKeyspace(ClusterView cluster, GroupState group, Action recover) {
         Optional<StoredBackups.Summary> backup =
                 choose(cluster).filter(summary -> summary.source().isPresent());
@@ -293,7 +326,8 @@ final class Restores {
         if (group.replicas().isEmpty()) {
             Collections.addAll(actions, delete, new Action.MustFinish());
         } else {
-            // A damaged group must begin again before it can be deleted, and then takes writes.
+            // A damaged group cannot be deleted until 'keyspace recover' has recreated it empty. It
+            // then accepts writes that the delete would lose, so stop the clients first.
             var stopClients = new Action.StopClients(List.of(name));
             Collections.addAll(actions, stopClients, recover, new Action.MustFinish(), delete);
         }
@@ -313,7 +347,11 @@ final class Restores {
                         .tearing(tornByRestore(cluster, List.of(group))));
     }
 
-    /** The groups forget with whom they have shared transactions when an epoch begins. */
+    /**
+     * The keyspaces in which restoring {@code groups} may leave cross-group transactions partly
+     * applied. After the first epoch, that is every consensus keyspace: at each new epoch, groups
+     * forget which other groups they shared transactions with.
+     */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0
                 ? ClusterView.keyspaces(cluster.groups)

@@ -39,7 +39,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
         return location.getRing().getW();
     }
 
-    /** The holders that take part, and whose replicas meet a condition. */
+    /**
+     * The ids of the current and leaving replicas that match {@code holds}, on the nodes that
+     * answered and still take part in replication.
+     */
     List<String> where(Predicate<RingReplicaFacts> holds) {
         return holders().stream()
                 .filter(
@@ -52,7 +55,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
                 .toList();
     }
 
-    /** The holders that serve. One of an older release does not tell, and is taken to serve. */
+    /**
+     * The ids of the replicas that serve reads and writes. A member of an older release does not
+     * report this, and is assumed to serve.
+     */
     List<String> serving() {
         List<String> serving = new ArrayList<>(where(RingReplicaFacts::getServing));
         Node.ids(cluster.in(Node.State.OLDER_RELEASE)).stream()
@@ -61,7 +67,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
         return serving;
     }
 
-    /** The holders that have all that they have acknowledged. */
+    /**
+     * The ids of the replicas that still have every write that they acknowledged: those that serve,
+     * and those that are leaving.
+     */
     List<String> complete() {
         return Stream.concat(serving().stream(), where(RingReplicaFacts::getLeaving).stream())
                 .toList();
@@ -78,7 +87,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
                         .anyMatch(id -> cluster.node(id).filter(cluster::takesPart).isEmpty());
     }
 
-    /** Whether a node alone can serve an export. A client finds the ring through group 1. */
+    /**
+     * Whether the keyspace can be exported from this node alone. The node's replica of group 1 must
+     * not be corrupt either, because the client looks the keyspace up there.
+     */
     boolean canBeExportedFrom(Node node) {
         return node.ringReplica(location.getGroup())
                         .filter(RingReplicaFacts::getServing)
@@ -104,7 +116,7 @@ record RingState(ClusterView cluster, LocationFacts location) {
                             || replica.getLeaving()
                             || node.is(Node.State.OLDER_RELEASE);
             if (isComplete) complete++;
-            // An inspected directory does not count its keys.
+            // Assume that a damaged node has keys, because 'kvd --inspect' does not count them.
             hasKeys |= isComplete || replica.getKeys() > 0 || node.is(Node.State.DAMAGED);
         }
         if (!hasKeys) return Optional.of(loss(Loss.Extent.ALL));

@@ -4,10 +4,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * One way on. The doctor has no memory, so a step has all actions after which it can be asked
- * again.
+ * One remedy for a finding. The doctor keeps no state between runs, so a step lists every action up
+ * to the point at which it is safe to run the doctor again.
  *
- * @param torn the keyspaces whose transactions across groups it may tear
+ * @param torn the keyspaces in which the step may leave cross-group transactions partly applied
  */
 record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, List<Action> actions) {
 
@@ -16,7 +16,10 @@ record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, Lis
         MANUAL,
         START_MEMBERS,
         STOP_MEMBER,
-        /** Asks the doctor again with {@code --gone}. Its losses are those of what follows. */
+        /**
+         * Runs the doctor again with {@code --gone}. This step loses nothing itself: its {@code
+         * losses} are those of the steps that the doctor would advise next.
+         */
         DECLARE_GONE,
         FREE_SPACE,
         REPLACE_MEMBER,
@@ -49,7 +52,10 @@ record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, Lis
         return of(Kind.MANUAL, summary, List.of(new Action.Manual(members)));
     }
 
-    /** This step, with a sentence that says what to check before. */
+    /**
+     * A copy of this step whose summary starts with {@code check}, a sentence on what the operator
+     * must verify first.
+     */
     Step after(String check) {
         return withSummary(check + " " + summary);
     }

@@ -14,10 +14,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A choice of the members with which a cluster goes on, and what that choice gives up. */
+/**
+ * One candidate set of members with which to continue a cluster that has lost its majority, and an
+ * estimate of the data that this choice loses.
+ */
 final class Survivors {
 
-    /** Orders by the data that a reachable disk has, and that is lost all the same. */
+    /**
+     * Orders the choices by avoidable loss, least first: data that a reachable node still has, but
+     * that the choice discards.
+     */
     private static final Comparator<Survivors> BY_AVOIDABLE_LOSS =
             Comparator.comparingInt((Survivors way) -> way.abandonedGroups)
                     .thenComparingLong(way -> way.abandonedChanges)
@@ -42,10 +48,16 @@ final class Survivors {
     private boolean needsForce;
     private boolean awaitsStandby;
 
-    /** How many replicas that are left out have a later log. Some entries make no revision. */
+    /**
+     * How many excluded replicas have a more up-to-date log than the survivors. Counted apart from
+     * the lost revisions, because some log entries create no revision.
+     */
     private int staleLogs;
 
-    /** {@code kind} is a promotion, a recovery, or that of a sole survivor. */
+    /**
+     * Estimates the losses. {@code kind} is {@code PROMOTE_SITE}, {@code RECOVER_MEMBERS} or {@code
+     * SOLE_SURVIVOR}.
+     */
     Survivors(ClusterView cluster, Step.Kind kind, List<Node> kept) {
         this.cluster = cluster;
         this.kind = kind;
@@ -70,22 +82,31 @@ final class Survivors {
         return losses;
     }
 
-    /** The quorum keyspaces that begin empty, and whose keys can be exported before. */
+    /** The quorum keyspaces that this choice empties, but whose keys can be exported beforehand. */
     List<RingState> rescuedRings() {
         return rescuedRings;
     }
 
-    /** The groups that begin empty, each with the member from which to export it before. */
+    /**
+     * The groups that this choice empties, each with the member from which its keys can be exported
+     * beforehand.
+     */
     SequencedMap<GroupState, Node> rescuedGroups() {
         return rescuedGroups;
     }
 
-    /** Whether the command asks for {@code --force}, because another site has more. */
+    /**
+     * Whether the recovery or promotion command needs {@code --force}, as when another site has
+     * newer data than the survivors.
+     */
     boolean needsForce() {
         return needsForce;
     }
 
-    /** Another standby site runs on during a recovery, so that the command can compare it. */
+    /**
+     * Whether an excluded node should keep running during the recovery. True for the nodes of
+     * another standby site, so that the command can compare their logs with the survivors'.
+     */
     boolean keepsRunning(Node node) {
         String nodeSite = cluster.siteOf(node);
         return node.isUp()
@@ -98,7 +119,10 @@ final class Survivors {
         return BY_AVOIDABLE_LOSS.compare(this, other) < 0;
     }
 
-    /** Whether some groups still work, and lose nothing if the standby site catches up first. */
+    /**
+     * Whether the promotion should wait for the standby site to catch up: some groups still have a
+     * working leader, and then lose no writes.
+     */
     boolean awaitsStandby() {
         return awaitsStandby;
     }
@@ -148,8 +172,10 @@ final class Survivors {
     }
 
     /**
-     * Plans to export a group that no survivor has from a member that cannot take part, as with a
-     * hole in its journal. False if none serves the group. An export lacks the unapplied entries.
+     * If no survivor has a replica of the group, plans to export its keys from a running member
+     * that cannot join the recovery, for example because its write-ahead log has a gap. Returns
+     * false if no such export is possible. The export lacks the entries that the member has not
+     * applied.
      */
     private boolean rescues(GroupState group) {
         if (dropsUncommitted() || kind != Step.Kind.RECOVER_MEMBERS || group.isFirst())
@@ -168,7 +194,10 @@ final class Survivors {
         return true;
     }
 
-    /** A damaged store can go on, but only an intact copy can repair it. */
+    /**
+     * Whether the group has intact replicas, and none of them is among the survivors. The group can
+     * continue on a damaged store, but only an intact replica could repair that store.
+     */
     private boolean leavesOutEveryIntactCopy(GroupState group) {
         List<String> intact =
                 group.where(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0);
@@ -179,7 +208,10 @@ final class Survivors {
         return kind == Step.Kind.PROMOTE_SITE;
     }
 
-    /** A sole survivor leaves a group stopped if its store does not open. */
+    /**
+     * Whether a group can continue from this replica. The replica must have a log. For a sole
+     * survivor its store must also open, or else {@code kvd --sole-survivor} leaves the group stopped.
+     */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =
                 !replica.getCorrupt()
@@ -187,14 +219,20 @@ final class Survivors {
         return replica.getLastIndex() > 0 && (opens || kind != Step.Kind.SOLE_SURVIVOR);
     }
 
-    /** Whether a replica gets all writes of a working group, once its clients have stopped. */
+    /**
+     * Whether a replica keeps up with the leader of a working group, and so will have all writes
+     * shortly after the clients stop.
+     */
     private static boolean follows(GroupState group, GroupReplicaFacts replica) {
         return !group.lacksMajority()
                 && group.leader().equals(Optional.of(replica.getGroup().getLeader()))
                 && !group.isBehind(replica);
     }
 
-    /** The most changes that a replica which is left out has beyond the source. */
+    /**
+     * The most changes by which any excluded replica is ahead of {@code source}, the replica from
+     * which the group continues. Also updates {@link #staleLogs} and {@link #needsForce}.
+     */
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;
         for (String id :
@@ -214,7 +252,8 @@ final class Survivors {
     private void lose(GroupState group, Loss.Extent extent, long changes) {
         cut.add(group);
         losses.addAll(group.losses(extent, changes));
-        // The entries behind a hole may have created keyspaces, however long ago.
+        // If no survivor has a complete log of group 1, any keyspace may be affected: the missing
+        // entries may have created keyspaces, however long ago.
         if (group.isFirst() && kept.stream().noneMatch(node -> keepsLogOf(group, node.id())))
             losses.add(Loss.IN_EVERY_KEYSPACE);
     }
@@ -224,7 +263,10 @@ final class Survivors {
                 && cluster.status.getClusterVersion() < LostMajority.VERSION_WITH_SAFE_RECOVERY;
     }
 
-    /** Whether all that a voter has acknowledged goes on. A log with a hole has lost some. */
+    /**
+     * Whether every entry that voter {@code id} acknowledged survives: the voter is among the
+     * survivors, and its log has no gap.
+     */
     private boolean keepsLogOf(GroupState group, String id) {
         return keeps(id)
                 && cluster.node(id)
@@ -242,7 +284,10 @@ final class Survivors {
         return replica.getUnopened() || replica.getGroup().getRole() == Role.MENDING;
     }
 
-    /** The revisions that another log has beyond the source. An unapplied entry counts as one. */
+    /**
+     * How many revisions replica {@code other} is ahead of {@code source}. Each unapplied log entry
+     * counts as one revision.
+     */
     private static long changesBeyond(GroupReplicaFacts source, GroupReplicaFacts other) {
         long revisions = other.getGroup().getRevision() - source.getGroup().getRevision();
         long common = other.getLastTerm() == source.getLastTerm() ? source.getLastIndex() : 0;
@@ -277,8 +322,10 @@ final class Survivors {
     }
 
     /**
-     * The keyspaces that share transactions with a group whose log is cut, and those groups' own.
-     * An entry that is not applied yet may be the first transaction with any other group.
+     * The keyspaces in which this choice may leave cross-group transactions partly applied: those
+     * of each pair of groups that share transactions, if either group loses log entries. A replica
+     * with unapplied entries is assumed to share transactions with every group, since any such
+     * entry may be the first.
      */
     List<String> torn() {
         Set<Integer> torn = new TreeSet<>();

@@ -9,7 +9,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds what does no harm now, and will hurt later. */
+/**
+ * Finds the conditions that do no harm yet but may cause trouble later, such as a missing backup.
+ */
 final class Warnings {
 
     private Warnings() {}

@@ -6,7 +6,10 @@ import java.util.stream.Collectors;
 /** Phrases that several findings share. */
 final class Words {
 
-    /** More names make a sentence unreadable. The JSON form has them all. */
+    /**
+     * The most keyspace names to list in one sentence, to keep it readable. The JSON output has all
+     * names.
+     */
     private static final int NAMES_MAX = 8;
 
     private Words() {}

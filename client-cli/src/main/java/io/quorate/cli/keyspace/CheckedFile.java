@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A file of one keyspace whose every byte was right when it was read. */
+/** A saved keyspace file that has been read once in full, and has passed its integrity check. */
 record CheckedFile(Path path, KeyspaceFile.Summary summary) {
 
     static CheckedFile of(Path path) throws IOException {
@@ -19,12 +19,18 @@ record CheckedFile(Path path, KeyspaceFile.Summary summary) {
         }
     }
 
-    /** The name of the load's source. A copy of the file has the same. */
+    /**
+     * The name under which the cluster records this file as the source of a restore. It is based on
+     * the content's hash, so a copy of the file can resume the restore.
+     */
     String source() {
         return "file " + summary.hash();
     }
 
-    /** The limits that are given, and else those of the saved keyspace. */
+    /**
+     * The limits for the restored keyspace: those in {@code given}, with the saved keyspace's
+     * limits as defaults.
+     */
     KeyspaceLimits limits(KeyspaceLimits given) {
         var saved = summary.keyspace().getLimits();
         return KeyspaceLimits.NONE

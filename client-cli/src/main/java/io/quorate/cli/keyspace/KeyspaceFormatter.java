@@ -60,13 +60,19 @@ final class KeyspaceFormatter {
                 "the keys and bytes are those on " + node + ", which is not a replica. " + advice);
     }
 
-    /** A keyspace that is not loading, and has no limit on its history. */
+    /**
+     * Converts a result to the state of a keyspace that is not being restored or imported, and has
+     * no limit on its history.
+     */
     static KeyspaceState state(KeyspaceResult result) {
         return new KeyspaceState(
                 result.header(), result.keyspace(), 0, 0, Optional.empty(), Optional.empty());
     }
 
-    /** Prints a keyspace, with its limit on history and its load if it has them. */
+    /**
+     * Prints a keyspace, including its history limit and the progress of a restore or import, if
+     * any.
+     */
     static int print(Subcommand command, KeyspaceState state) throws IOException {
         return command.print(describe(state), json -> fields(json, state));
     }

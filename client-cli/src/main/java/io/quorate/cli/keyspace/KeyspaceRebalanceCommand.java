@@ -81,7 +81,9 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     }
 
     /**
-     * With placement, learners of the primary site may hold copies too, and draining members none.
+     * The zone of each member that may hold replicas; empty if the cluster does not use placement
+     * for quorum keyspaces. With placement, the primary site's learners may hold replicas too, and
+     * draining members may not.
      */
     private static Optional<Map<String, String>> zonesWithPlacement(KvClient client) {
         Placement.Status status;

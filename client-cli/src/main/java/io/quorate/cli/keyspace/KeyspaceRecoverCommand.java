@@ -60,7 +60,10 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
         return accepts || losesNothing ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    /** Waits until the groups that have begun again answer. A member may not know that at once. */
+    /**
+     * Waits until the recreated groups answer. Right after the recovery, a member may still report
+     * them as lost.
+     */
     private void awaitService(KvClient client, List<Integer> groups) {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         if (!groups.isEmpty())

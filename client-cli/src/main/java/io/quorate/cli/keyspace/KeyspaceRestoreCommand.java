@@ -116,7 +116,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         try {
             Path copy = directory.resolve("keyspace");
             if (from.isPresent()) return restoreFromBackup(client, from.get(), copy);
-            // A pipe can be read only once.
+            // Copy the input to a file: the restore reads it twice, and a pipe can be read only
+            // once.
             try (InputStream in = isStream ? streams().in() : Files.newInputStream(file)) {
                 Files.copy(in, copy);
             }
@@ -126,7 +127,10 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
     }
 
-    /** Only kvd can read the store's files in a backup. */
+    /**
+     * Extracts one keyspace from a cluster backup, and restores it. The extraction runs kvd,
+     * because only kvd can read the store files in a backup.
+     */
     private int restoreFromBackup(KvClient client, String keyspace, Path copy) throws IOException {
         Path kvd = DistributionPrograms.path("kvd");
         if (!Files.isExecutable(kvd))
@@ -185,8 +189,9 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                 + " began to load without this --revision-floor: delete it first");
         }
         Optional<String> home =
-                tenant.homeOfOwner(client).filter(eachExisting -> !eachExisting.equals(name));
-        // A copy of the owner's home takes its place.
+                tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
+        // Refuse to change the owner's home keyspace, unless the restored keyspace is a copy of
+        // that home.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -243,7 +248,10 @@ final class KeyspaceRestoreCommand extends Subcommand {
                                 .field("new_revision", revision));
     }
 
-    /** The owner must exist before its leases are loaded. */
+    /**
+     * Sets the keyspace's owner before the load, which creates the user if needed. The user must
+     * exist before the leases that it owns are loaded.
+     */
     private void addOwner(KvClient client, String name) {
         try {
             tenant.setOwner(client, name);
@@ -252,7 +260,7 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
     }
 
-    /** True also if the cluster does not say. */
+    /** Whether user authentication is enabled. Assumes that it is if the request fails. */
     private static boolean hasUsers(KvClient client) {
         try {
             return client.auth().status().enabled();
@@ -261,7 +269,10 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
     }
 
-    /** A kvd that was killed may have left its own directory in it. */
+    /**
+     * Deletes a temporary directory recursively, because a killed kvd may have left a subdirectory
+     * in it.
+     */
     private static void deleteTree(Path directory) throws IOException {
         try (var paths = Files.walk(directory)) {
             for (Path path : paths.toList().reversed()) Files.delete(path);
@@ -291,7 +302,10 @@ final class KeyspaceRestoreCommand extends Subcommand {
                 floor);
     }
 
-    /** The load may have stopped at a limit, so limits that are given now count. */
+    /**
+     * Resumes an interrupted restore. First applies any limits on the command line, because the
+     * restore may have stopped at a limit.
+     */
     private KeyspaceLoader resume(Keyspaces keyspaces, KeyspaceState state) {
         Keyspace keyspace = state.keyspace();
         Optional<Long> history = options.historyBytesMax();

@@ -14,13 +14,22 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The size and load of each partition, and those that are far above the others. */
+/**
+ * The size and write rate of each partition, with warnings about a partition that is far above the
+ * others.
+ */
 record PartitionReport(List<Row> rows) {
 
-    /** A partition stands out at this many times the mean of the others. */
+    /**
+     * A partition is reported as an outlier if it reaches this multiple of the other partitions'
+     * mean.
+     */
     private static final int FACTOR = 3;
 
-    /** Below these figures, chance alone makes partitions differ that much. */
+    /**
+     * A partition with fewer bytes than this, or fewer writes per second than {@link #WRITES_MIN},
+     * is never reported as an outlier: such small numbers vary widely by chance.
+     */
     private static final long BYTES_MIN = 1 << 20;
 
     private static final long WRITES_MIN = 50;
@@ -32,7 +41,10 @@ record PartitionReport(List<Row> rows) {
         }
     }
 
-    /** Each write makes a revision, so two descriptions show the load between them. */
+    /**
+     * Builds the report from two samples of the partitions. Each write creates one revision, so the
+     * difference in revisions gives the write rate.
+     */
     static PartitionReport of(Partitions before, Partitions after, Duration between) {
         List<Row> rows = new ArrayList<>();
         for (Partitions.Partition now : after.all()) {
@@ -42,7 +54,7 @@ record PartitionReport(List<Row> rows) {
         return new PartitionReport(rows);
     }
 
-    /** A sentence for each figure in which one partition is far above the others. */
+    /** One warning for each metric (bytes, writes) in which a partition is far above the others. */
     List<String> warnings() {
         return Stream.concat(
                         outlier(Row::bytes, BYTES_MIN, "bytes").stream(),

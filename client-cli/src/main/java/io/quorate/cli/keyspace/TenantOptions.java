@@ -7,7 +7,10 @@ import picocli.CommandLine.Option;
 
 import java.util.Optional;
 
-/** The options that 'keyspace create' and 'keyspace restore' share, and the steps for the owner. */
+/**
+ * The options that 'keyspace create' and 'keyspace restore' share, and the calls that set the
+ * keyspace's owner.
+ */
 final class TenantOptions {
 
     @Option(
@@ -41,15 +44,18 @@ final class TenantOptions {
     }
 
     /**
-     * The keyspace that is the owner's home now, if any. With an owner, fails while users are off
-     * or without the right root.
+     * The current home keyspace of the {@code --owner} user, if any. If an owner is given, throws
+     * when user authentication is off or the caller lacks the root permission.
      */
     Optional<String> homeOfOwner(KvClient client) {
         return owner.map(user -> client.users().details().homes().get(user))
                 .filter(home -> !home.isEmpty());
     }
 
-    /** Why the owner does not leave its home for this keyspace, and what to do instead. */
+    /**
+     * The error message for an owner who already has another home keyspace, with advice on what to
+     * do instead.
+     */
     String whyOwnerStays(String home, String keyspace) {
         return ("%1$s is at home in the keyspace %2$s, and its clients would no longer see"
                         + " those keys: leave out --owner. Then let it in with 'kvctl role"

@@ -38,7 +38,7 @@ final class Export implements AutoCloseable {
     private final KvClient latest;
     private final boolean isOfRing;
 
-    /** Whether the client reads eventually. The export then succeeds without a leader. */
+    /** Whether the client uses eventual consistency, so that the export works without a leader. */
     private final boolean isStale;
 
     /** The partitions that the export spans; empty if one group holds its keys. */
@@ -87,7 +87,8 @@ final class Export implements AutoCloseable {
                                                 latest.keyspaces()
                                                         .holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // A hold keeps nothing from before it.
+        // Read the revision again: the hold protects only revisions from its start on against
+        // compaction.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -105,7 +106,10 @@ final class Export implements AutoCloseable {
         return client.range(RangeQuery.prefix(prefix).keysOnly().limitedTo(1)).header();
     }
 
-    /** Whether all keys are of one revision. A ring has none, and each partition has its own. */
+    /**
+     * Whether all keys are read at a single revision. False for a quorum keyspace, which has no
+     * revisions, and across partitions, which each have their own.
+     */
     boolean hasRevision() {
         return !isOfRing && partitions.isEmpty();
     }
@@ -140,12 +144,17 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // Only a revision shows that an export of an earlier release is of this history.
+        // Without a revision, the partial file's last key cannot be verified. So a file from an
+        // older release, whose header names no history, is resumed only in epoch 0: before any
+        // restore, promotion or recovery.
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
 
-    /** A cluster that was wiped and set up again has the same id, but other keys. */
+    /**
+     * Whether the cluster has the partial export's last key with the same value, at the export's
+     * revision. This detects a cluster that was wiped and set up again with the same id.
+     */
     private boolean hasLastKeyOf(PartialExport done) {
         try {
             return KeyCursor.atRevision(latest, done.head().revision())
@@ -179,7 +188,10 @@ final class Export implements AutoCloseable {
         lines.flush();
     }
 
-    /** A keyspace that was created again has other groups. */
+    /**
+     * Throws if the keyspace was deleted and recreated during a stale export, which shows in
+     * changed group numbers, or if a restore, promotion or recovery may have lost keys.
+     */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));
         if (now.group() != history.group()
@@ -216,7 +228,7 @@ final class Export implements AutoCloseable {
         }
     }
 
-    /** Returns the page's last key. */
+    /** Writes a page of entries to the export, and returns the page's last key. */
     private Bytes copy(List<Entry> page, ExportWriter lines) throws IOException {
         for (Entry entry : page) {
             if (entry.ttl() instanceof KeyTtl.Unknown) keysWithUnknownTtl++;
@@ -244,13 +256,19 @@ final class Export implements AutoCloseable {
                 .toList();
     }
 
-    /** Leases of different partitions can have the same id, so their names hold the partition. */
+    /**
+     * Looks up the TTLs of one partition's keys. Lease names get the partition number as a prefix,
+     * because leases of different partitions can have the same id.
+     */
     private List<Entry> withTtls(int partition, List<KeyValue> kvs) {
         KvClient there = latest.partitionOf(kvs.getFirst().key());
         return ttlLookup(there, partition + "-").apply(kvs);
     }
 
-    /** Only a leader knows the time that a lease has left. */
+    /**
+     * Returns the function that adds TTLs to a page of keys. In a stale export, leased keys get an
+     * unknown TTL, because only a leader knows a lease's remaining time.
+     */
     private Function<List<KeyValue>, List<Entry>> ttlLookup(KvClient group, String leasePrefix) {
         return isStale
                 ? kvs -> withUnknownTtls(leasePrefix, kvs)

@@ -13,9 +13,9 @@ import java.util.OptionalLong;
  * The first line of an export: which cluster, history, keyspace, scope and revision it is from.
  *
  * @param history empty in an export of a release before 0.5.0
- * @param partitions how many the keyspace has; 0 if it is not partitioned, or {@code history} is
- *     empty
- * @param partition present if the export has only that one
+ * @param partitions how many partitions the keyspace has; 0 if it is not partitioned, or {@code
+ *     history} is empty
+ * @param partition present if the export covers only that partition
  */
 record ExportHeader(
         String cluster,
@@ -42,7 +42,10 @@ record ExportHeader(
                 line.count("revision"));
     }
 
-    /** Whether another export has the same keys of the same history, at whichever revision. */
+    /**
+     * Whether the export {@code begun} covers the same cluster, history, keyspace, partition and
+     * prefix as this one. The revisions may differ.
+     */
     boolean hasSameSource(ExportHeader begun) {
         return cluster.equals(begun.cluster)
                 && begun.history.map(history.orElseThrow()::continues).orElse(true)

@@ -49,7 +49,10 @@ final class Import {
     private long expiringKeys;
     private long savedAtNanos;
 
-    /** Imports the keys with a prefix. {@code refused} gets those that the keyspace cannot take. */
+    /**
+     * Imports the keys with a prefix. {@code refused} is called for each key that the keyspace
+     * cannot accept.
+     */
     Import(
             ImportPolicy policy,
             Bytes prefix,
@@ -113,7 +116,8 @@ final class Import {
         if (target.partitions().isEmpty())
             skipRevisions(client, checked.etcdRevision()).ifPresent(warnings::add);
         warnings.addAll(store(source, batcher.get()));
-        // Writes go to whichever keyspace has the name.
+        // Writes address the keyspace by name, so check that it was not deleted and recreated
+        // during the import.
         KeyspaceState now = client.keyspaces().state(target.keyspace().name());
         KeyspaceHistory.requireId(now, target.keyspace().id(), "import");
         history.requireContinued(client, now, "import");

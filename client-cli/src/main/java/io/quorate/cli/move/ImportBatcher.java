@@ -24,14 +24,15 @@ import java.util.stream.Collectors;
 /**
  * Stores imported keys in batches, one batch at a time, so an import can resume after the last
  * finished batch. If the input repeats a key, the last value wins, except that a set gets all the
- * elements. A batch is one transaction, or one in each partition. A quorum keyspace has none.
+ * elements. A batch is one transaction, or one in each partition. In a quorum keyspace, which has
+ * no transactions, a batch is a set of plain writes.
  */
 final class ImportBatcher {
 
     /** The largest batch: half of what a transaction may hold. A larger entry is sent alone. */
     private static final int BYTES_MAX = 512 << 10;
 
-    /** The size of all partitions' batches together at which they are sent. */
+    /** When the pending batches of all partitions together exceed this size, they are all sent. */
     private static final int ALL_BYTES_MAX = 4 << 20;
 
     private final KvClient client;

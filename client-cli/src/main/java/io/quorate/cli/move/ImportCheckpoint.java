@@ -26,8 +26,8 @@ import java.util.function.Predicate;
  *
  * @param task identifies the import by its source, target and options; another import cannot use
  *     the file
- * @param history the target's. A recovery may lose imported keys, so a file from another history is
- *     rejected
+ * @param history the target keyspace's history (timeline). A recovery may lose imported keys, so a
+ *     file from another history is rejected
  */
 record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
 
@@ -62,7 +62,11 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
         }
     }
 
-    /** Checkpoints of 0.4.0 have only the epoch, and earlier ones not even that. */
+    /**
+     * Whether a saved checkpoint comes from the keyspace's current history. A checkpoint of release
+     * 0.4.0 records only the epoch, so only that is compared. Older ones record nothing, and are
+     * accepted.
+     */
     private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
         Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);
         if (earlier.isPresent()) return history.continues(earlier.get());

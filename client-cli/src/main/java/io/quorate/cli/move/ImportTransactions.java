@@ -21,7 +21,10 @@ final class ImportTransactions {
     private final ImportPolicy policy;
     private final SharedLeases leases;
 
-    /** The client is registered for exactly-once writes, so it can repeat a transaction. */
+    /**
+     * {@code client} must be registered for exactly-once writes, so that it can safely retry a
+     * transaction.
+     */
     ImportTransactions(KvClient client, ImportPolicy policy) {
         this.client = client;
         this.policy = policy;

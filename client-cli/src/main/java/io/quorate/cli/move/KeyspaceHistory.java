@@ -16,16 +16,20 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Tells the histories of one keyspace apart, in an export and in the checkpoint of an import.
+ * Identifies a keyspace's history (timeline). Exports and import checkpoints record it, to detect
+ * that a restore, recovery or wipe has happened since.
  *
  * @param epoch rises at each restore, promotion and recovery of the cluster
- * @param group changes when a quorum keyspace begins again empty
- * @param id that of the cluster's history, in hex, which tells a wiped cluster from the one before;
- *     empty if unknown
+ * @param group the keyspace's group number, which changes when a quorum keyspace is recreated empty
+ * @param id the id of the cluster's history, in hex, which changes when the cluster is wiped and
+ *     set up again; empty if unknown
  */
 record KeyspaceHistory(long epoch, long group, String id) {
 
-    /** An export goes on while group 1 is down, so it does not wait long for the id. */
+    /**
+     * The timeout for fetching the history id from group 1. It is short because an export must work
+     * even while group 1 is down.
+     */
     private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
     static final String ID = "history_id";
@@ -37,12 +41,15 @@ record KeyspaceHistory(long epoch, long group, String id) {
         return new KeyspaceHistory(state.header().epoch(), state.keyspace().group(), idOf(client));
     }
 
-    /** The history as a read's header shows it, which needs no leader. */
+    /** Builds the history from the response header of a read, which works without a leader. */
     static KeyspaceHistory of(KvClient client, Header read) {
         return new KeyspaceHistory(read.epoch(), read.group(), idOf(client));
     }
 
-    /** The id needs cluster version 10. */
+    /**
+     * The id of the cluster's current history; empty if the request fails or the history has no id,
+     * as before cluster version 10.
+     */
     private static String idOf(KvClient client) {
         try {
             var all =
@@ -57,7 +64,10 @@ record KeyspaceHistory(long epoch, long group, String id) {
         }
     }
 
-    /** Empty if a release before 0.5.0 wrote the fields. */
+    /**
+     * Reads the history from an export header or a checkpoint; empty if that was written by a
+     * release before 0.5.0, which recorded none.
+     */
     static Optional<KeyspaceHistory> read(JsonFields fields) throws JsonParseException {
         return fields.has(GROUP)
                 ? Optional.of(
@@ -66,14 +76,20 @@ record KeyspaceHistory(long epoch, long group, String id) {
                 : Optional.empty();
     }
 
-    /** Throws if the keyspace is no longer the one with which a task began. */
+    /**
+     * Throws if the keyspace's id has changed, which means that it was deleted and recreated during
+     * the export or import that {@code task} names.
+     */
     static void requireId(KeyspaceState now, long keyspaceId, String task) {
         if (now.keyspace().id() != keyspaceId)
             throw new MoveException(
                     Why.KEYSPACE_NOT_FOUND, "the keyspace was deleted during the " + task);
     }
 
-    /** Throws if the keyspace may have lost keys since a task began in this history. */
+    /**
+     * Throws if the keyspace's history has changed from this one, so that keys may have been lost
+     * during the export or import that {@code task} names.
+     */
     void requireContinued(KvClient client, KeyspaceState now, String task) {
         requireContinuedBy(of(client, now), task);
     }

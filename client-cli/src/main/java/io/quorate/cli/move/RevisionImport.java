@@ -23,33 +23,44 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Copies etcd into a loading keyspace, with its revisions. All progress is in the keyspace, so each
- * attempt begins by reading it. That also lets one process finish while another one follows.
+ * Copies etcd's keys, with their revisions, into a keyspace that is closed to clients ("loading")
+ * until the copy is finished. All progress is stored in the keyspace, so each attempt starts by
+ * reading it from there. That also lets one process finish the import while another runs with
+ * {@code --follow}.
  */
 final class RevisionImport {
 
-    /** How often in a row the copy may begin again. */
+    /** The most consecutive restarts of the copy. */
     private static final int RESTARTS_MAX = 3;
 
-    /** How often a finish catches up with deletes, which etcd makes when leases expire. */
+    /**
+     * The most rounds in which {@code finish} catches up with etcd. Even with its writers stopped,
+     * etcd keeps deleting keys as their leases expire.
+     */
     private static final int CATCH_UPS_MAX = 10;
 
-    /** How long etcd may send no event although it is ahead. Its revisions may have a gap. */
+    /**
+     * How long to wait for a watch event while etcd is ahead of the copy. The wait is limited
+     * because etcd's revisions may have a gap, for which no event ever comes.
+     */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(100);
 
     interface Listener {
-        /** The keyspace has all of {@code revision}, and etcd is at {@code newest}. */
+        /**
+         * Reports progress: the copy is complete up to {@code revision}, and etcd is at revision
+         * {@code newest}.
+         */
         void lag(long revision, long newest) throws IOException;
 
-        /** The import goes on after a problem. */
+        /** Reports a problem that does not stop the import. */
         void note(String text);
     }
 
     /**
-     * @param revision etcd's last
+     * @param revision the last etcd revision that was copied
      */
     record Finished(long baseRevision, long revision, long newRevision, long keys, long leases) {}
 
@@ -62,7 +73,10 @@ final class RevisionImport {
     private boolean isLoading;
     private boolean isFinishSent;
 
-    /** Whether this process has begun the load, or has found that its etcd is the source. */
+    /**
+     * Whether this process knows that its etcd is the load's source, because it started the load or
+     * has verified the source.
+     */
     private boolean knowsSource;
 
     private int restarts;
@@ -120,12 +134,18 @@ final class RevisionImport {
         return isLoading;
     }
 
-    /** Whether the keyspace may have been opened by a request whose outcome is unknown. */
+    /**
+     * Whether the request that finishes the load was sent. If so, the keyspace may be open to
+     * clients even though that request has failed.
+     */
     boolean isFinishSent() {
         return isFinishSent;
     }
 
-    /** Copies until another process has finished the load. Waits for etcd and for the cluster. */
+    /**
+     * Keeps copying etcd's changes until another process finishes the load. Retries while etcd or
+     * the cluster is unavailable.
+     */
     void follow() throws IOException {
         String lastProblem = "";
         while (true) {
@@ -164,9 +184,10 @@ final class RevisionImport {
     }
 
     /**
-     * Catches up and opens the keyspace. Returns nothing if another process has opened it.
+     * Copies the remaining changes, and opens the keyspace to clients. Returns empty if another
+     * process has already opened it.
      *
-     * @param quiet how long etcd must go without a put, so that its writers are noticed
+     * @param quiet how long etcd must go without a put, to show that its writers have stopped
      */
     Optional<Finished> finish(Duration quiet) {
         while (true) {
@@ -184,7 +205,8 @@ final class RevisionImport {
 
     private Finished finish(EtcdHistory.Events events, Duration quiet) {
         KeyspaceLoader load = loader.orElseThrow();
-        // The first round may be long, and writers may stop during it.
+        // Catch up twice: the first round may take long, and etcd's writers may stop only during
+        // it.
         catchUp(events);
         catchUp(events);
         long stopped = events.complete();
@@ -196,7 +218,8 @@ final class RevisionImport {
             if (!isEqual) {
                 Comparison comparison = load.compare(etcd.keys(last));
                 isEqual = comparison.differences() == 0;
-                // If etcd has moved on, a follower may have copied that already.
+                // A difference is an error only if etcd is still at the compared revision.
+                // Otherwise a process with --follow may have copied newer changes already.
                 if (!isEqual && etcd.revision() == last)
                     throw new MoveException(
                             Why.CANNOT_RESUME,
@@ -247,8 +270,9 @@ final class RevisionImport {
     }
 
     /**
-     * Brings the keyspace to a revision from which etcd has all events, and returns those. Returns
-     * nothing if the load is finished.
+     * Starts or resumes the load: brings the keyspace to a revision after which etcd still has
+     * every event, and returns a watch of those events. Returns empty if the load is already
+     * finished.
      */
     private Optional<EtcdHistory.Events> resume() {
         loader = Optional.empty();
@@ -258,14 +282,16 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // A new keyspace may begin far above etcd. The cluster refuses it only if it has a history.
+        // Ignore the keyspace's own revision if it is above etcd's: a new keyspace may start at a
+        // far higher revision. The cluster refuses the load only if the keyspace already has MVCC
+        // history.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // The keyspace may have only a part of its last revision, so that one is read again.
-        // It must be above the compacted one, of which etcd has dropped the deletes.
+        // The keyspace may have only some events of its last revision, so that revision is read
+        // again. It must be above etcd's compacted revision, whose delete events etcd has dropped.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(
@@ -289,7 +315,10 @@ final class RevisionImport {
         return Optional.of(etcd.events(first));
     }
 
-    /** Throws before anything of another etcd gets into the keyspace. */
+    /**
+     * Throws unless this etcd is the one from which the load began, so that keys of two etcd
+     * clusters are never mixed.
+     */
     private void checkSource(KeyspaceState.Progress load, long oldest) {
         var verdict = SourceCheck.of(keyspaces.continueLoad(target, load).keys(), etcd, oldest);
         if (verdict == Verdict.SAME || (verdict == Verdict.UNKNOWN && knowsSource)) return;
@@ -328,7 +357,8 @@ final class RevisionImport {
         KeyspaceState state = state();
         Optional<KeyspaceState.Progress> now = state.loading();
         if (now.isEmpty()) return;
-        // A new beginning frees no history.
+        // Restarting the copy frees no space in the keyspace's MVCC history, so it cannot help if
+        // the history is at its limit.
         boolean isHistoryFull =
                 state.historyBytesMax() > 0 && state.historyBytes() >= state.historyBytesMax();
         if (++restarts > RESTARTS_MAX || (isRefused && isHistoryFull)) throw failure;
@@ -338,7 +368,8 @@ final class RevisionImport {
                         || (isMerging && hasEvents(now.get()))
                         || isFinishSent;
         if (isOvertaken) return;
-        // A key that is refused may be gone from the newest revision, but one look is enough.
+        // A key that the cluster refused may be deleted by etcd's newest revision, so one restart
+        // is worth trying, but no more.
         if (isRefused && isMerging && restarts > 1) throw failure;
         mustRestart = true;
         listener.note(words(failure) + "; beginning again at etcd's newest revision");

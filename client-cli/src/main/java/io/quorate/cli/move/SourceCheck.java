@@ -24,8 +24,9 @@ final class SourceCheck {
     }
 
     /**
-     * So many of the oldest keys are looked up, which are the most likely to outlive a compaction.
-     * So are as many of the newest, in which etcd differs from a clone of itself.
+     * How many keys are looked up from each end of the keyspace, ordered by modification revision.
+     * The oldest keys are the most likely to still be in etcd after a compaction. The newest keys
+     * tell an etcd from a clone of it.
      */
     private static final int SAMPLES = 16;
 

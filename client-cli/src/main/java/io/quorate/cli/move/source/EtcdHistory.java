@@ -73,7 +73,10 @@ public final class EtcdHistory implements AutoCloseable {
                 });
     }
 
-    /** Only the response that cancels a watch has this number. */
+    /**
+     * Finds etcd's compacted revision by watching from revision 1. etcd reports that number only in
+     * the response that cancels such a watch.
+     */
     private long compactedRevision() {
         try (SourceWatch watch = etcd.watch(1)) {
             while (true) {
@@ -168,7 +171,10 @@ public final class EtcdHistory implements AutoCloseable {
         return new Events(read(() -> etcd.watch(revision)), revision);
     }
 
-    /** Numbers the events of each revision, which may come in several responses. */
+    /**
+     * A watch of etcd's changes. It gives each event its position within its revision, even if a
+     * revision's events span several responses.
+     */
     public final class Events implements AutoCloseable {
         private final SourceWatch watch;
         private long revision;
@@ -190,7 +196,7 @@ public final class EtcdHistory implements AutoCloseable {
             for (WatchResponse response : responses) {
                 checkGoesOn(response);
                 for (Mvcc.Event event : response.getEventsList()) {
-                    // The key of a delete has version 0.
+                    // In a delete event, the key's version is 0.
                     KeyValue kv = EtcdClient.keyValue(event.getKv());
                     position = kv.modRevision() == revision ? position + 1 : 0;
                     revision = kv.modRevision();

@@ -82,8 +82,9 @@ public final class EtcdSource implements Source {
     }
 
     /**
-     * Reads again what an earlier run has copied, because each etcd with the default name and peer
-     * URL has the same cluster id.
+     * Whether this etcd has the keys that an earlier run copied, judged by rereading them and
+     * comparing checksums. The cluster id cannot identify the source: every etcd with the default
+     * name and peer URL has the same id.
      */
     private boolean hasKeysUpTo(Position done, Bytes prefix) {
         if (done.checksum().isEmpty()) return etcd.get(done.lastKey(), done.revision()).isPresent();

@@ -21,7 +21,10 @@ public final class ExportMarkers {
     /** The JSON field that marks an export line whose key has a further value on the next line. */
     public static final String MORE_VALUES = "more_values";
 
-    /** The fields of a "begin" line with the keyspace's number of partitions, and the only one. */
+    /**
+     * The field of a "begin" line that holds the keyspace's number of partitions. If only one
+     * partition was exported, {@link #PARTITION} holds its index.
+     */
     public static final String PARTITIONS = "partitions";
 
     public static final String PARTITION = "partition";
@@ -29,7 +32,7 @@ public final class ExportMarkers {
     private static final String ON_PURPOSE =
             "; to import it as it is, remove the lines that have the field 'export'";
 
-    /** A partitioned keyspace of which the dump has exports of single partitions. */
+    /** Identifies a partitioned keyspace for which the dump contains single-partition exports. */
     private record Partitioned(String cluster, String name, long id, long partitions) {}
 
     private final Map<Partitioned, SortedSet<Long>> partitionsHeld = new LinkedHashMap<>();

@@ -15,7 +15,8 @@ public interface Source extends Closeable {
      * An import's progress: the revision that it reads (0 if the source has none), how many entries
      * it has processed, and the key of the last one.
      *
-     * @param checksum the sum of their {@link Entry#checksum}s; empty if an earlier release began
+     * @param checksum the sum of the processed entries' {@link Entry#checksum}s; empty if the
+     *     import was started by an older release, which kept no checksum
      */
     record Position(long revision, long entries, Bytes lastKey, OptionalLong checksum) {}
 
