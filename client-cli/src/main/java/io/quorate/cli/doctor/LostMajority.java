@@ -190,14 +190,13 @@ final class LostMajority {
     }
 
     /**
-     * Whether the only running member has a damaged store outside group 1. A restart may meet that
-     * damage again before a recovery is done, so the member goes on as the sole survivor.
+     * Whether the only running member has a corrupt replica outside group 1. It cannot rely on
+     * joining a recovery, even after a restart, so it goes on as the sole survivor.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
                 && cluster.status.getClusterVersion() >= VERSION_WITH_SAFE_RECOVERY
-                && !isIntact(node)
-                && opensAgain(node)
+                && node.facts().getGroupsList().stream().anyMatch(GroupReplicaFacts::getCorrupt)
                 && node.replica(Groups.FIRST).filter(LostMajority::isDamaged).isEmpty();
     }
 

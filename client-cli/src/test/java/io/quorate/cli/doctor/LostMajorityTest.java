@@ -263,6 +263,12 @@ class LostMajorityTest {
                                 + FIRST
                                 + " orders=unreplicated"),
                 cluster.steps("n1", "n2"));
+
+        // A replica that differs from its lost majority stays stopped.
+        cluster.replica("n3", 2).getGroupBuilder().setDamaged(false);
+        assertEquals(
+                "stop n3; n3 --sole-survivor; start n3 | " + FIRST + " orders=all",
+                cluster.firstStep("n1", "n2"));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -27,6 +28,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.placement.ReplicaSet;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
@@ -151,10 +153,7 @@ public final class SoleSurvivor {
             if (!(location.route() instanceof Route.InGroup route)) continue;
             var opened = opener.group(replica, route, storage.roster().firstEpoch(route));
             // Only placement refuses an intact node, and reading a whole store takes long.
-            hasDamage |=
-                    isPlaced(storage.roster().directory())
-                            && !opened.directories().wasUnopened()
-                            && opened.directories().whyCorrupt().isPresent();
+            hasDamage |= isPlaced(storage.roster().directory()) && isDamaged(replica.id(), opened);
             opened.directories().close();
             if (opened.directories().wasUnopened()) {
                 damaged.add(location.keyspace().name());
@@ -168,7 +167,7 @@ public final class SoleSurvivor {
                 notJoined.add(location.keyspace().name());
             logs.add(log);
         }
-        checkPlacement(storage, first, hasDamage || !damaged.isEmpty());
+        checkPlacement(storage, first, hasDamage);
         Members before = members(first.found);
         long stateEpoch = storage.first().state().epoch();
         Members alone = soleMember(self, first, stateEpoch, storage.promotion());
@@ -239,6 +238,14 @@ public final class SoleSurvivor {
                         + " epoch %s, whose revisions lie above those of the lost writes")
                 .formatted(
                         self, groups, last.index(), last.term(), lacking + stopped, alone.epoch());
+    }
+
+    /** Whether a store does not open, fails its checksums, or differs from its group's majority. */
+    private static boolean isDamaged(NodeId replica, GroupStorage<KeyValueMachine> group) {
+        return group.directories().wasUnopened()
+                || (group.state().digestVerdict() instanceof DigestVerdict.Corrupt(var corrupt, _)
+                        && corrupt.contains(replica))
+                || group.directories().whyCorrupt().isPresent();
     }
 
     /** The new membership of each placed group that the node holds, by the id of its log. */
