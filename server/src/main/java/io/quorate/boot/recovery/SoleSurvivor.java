@@ -11,7 +11,6 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
-import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -28,11 +27,12 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.placement.ReplicaSet;
-import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.digest.CorruptionChecker;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.standby.PromotionState;
+import io.quorate.replica.storage.StateDirectories;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +60,8 @@ import java.util.function.Consumer;
  * node has nothing: group 1 records that group as lost, and its empty replica gets no vote.
  *
  * <p>With placed replicas on other nodes, only a node that is too damaged for {@code kvctl
- * placement recover} may go on like this. The directory then changes as it does in that recovery.
+ * placement recover} may go on like this. The directory then changes as it does in that recovery. A
+ * placed replica that differs from its lost majority can never be repaired, so its group is lost.
  */
 public final class SoleSurvivor {
 
@@ -152,16 +153,27 @@ public final class SoleSurvivor {
             KeyspaceLocation location = replica.location();
             if (!(location.route() instanceof Route.InGroup route)) continue;
             var opened = opener.group(replica, route, storage.roster().firstEpoch(route));
+            StateDirectories stores = opened.directories();
+            boolean hasDiverged =
+                    !stores.wasUnopened()
+                            && location.placed().isPresent()
+                            && CorruptionChecker.differsFromMajority(
+                                    replica.id(), opened.state(), stores.initialSnapshotIndex());
             // Only placement refuses an intact node, and reading a whole store takes long.
-            hasDamage |= isPlaced(storage.roster().directory()) && isDamaged(replica.id(), opened);
-            opened.directories().close();
-            if (opened.directories().wasUnopened()) {
+            hasDamage |=
+                    hasDiverged
+                            || stores.wasUnopened()
+                            || (isPlaced(storage.roster().directory())
+                                    && stores.whyCorrupt().isPresent());
+            stores.close();
+            if (stores.wasUnopened()) {
                 damaged.add(location.keyspace().name());
                 continue;
             }
             var log = new GroupLog(replica.log(), route.engine(), opened.recovered());
-            if (isLost(replica, log)) lost.add(location.group());
-            if (isLost(replica, log) && recordsLosses) continue;
+            boolean isLost = hasDiverged || isLost(replica, log);
+            if (isLost) lost.add(location.group());
+            if (isLost && recordsLosses) continue;
             lastEntries.put(location.group(), last(log.found).index());
             if (!members(log.found).voters().contains(replica.id()))
                 notJoined.add(location.keyspace().name());
@@ -238,14 +250,6 @@ public final class SoleSurvivor {
                         + " epoch %s, whose revisions lie above those of the lost writes")
                 .formatted(
                         self, groups, last.index(), last.term(), lacking + stopped, alone.epoch());
-    }
-
-    /** Whether a store does not open, fails its checksums, or differs from its group's majority. */
-    private static boolean isDamaged(NodeId replica, GroupStorage<KeyValueMachine> group) {
-        return group.directories().wasUnopened()
-                || (group.state().digestVerdict() instanceof DigestVerdict.Corrupt(var corrupt, _)
-                        && corrupt.contains(replica))
-                || group.directories().whyCorrupt().isPresent();
     }
 
     /** The new membership of each placed group that the node holds, by the id of its log. */

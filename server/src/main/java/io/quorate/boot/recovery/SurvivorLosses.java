@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * What a sole survivor gives up of each keyspace.
  *
  * @param lastEntries the end of each log that goes on. A damaged store has none
- * @param lost the groups of which the survivor has an empty replica, and which may have had writes
+ * @param lost the groups of which the survivor has an empty or diverged replica, and which may have
+ *     had writes
  * @param groups the groups and rings to speak of
  */
 record SurvivorLosses(
@@ -59,7 +60,7 @@ record SurvivorLosses(
         if (hasNoData(group))
             return "all keys, because "
                     + self
-                    + " has no copy of them. Restore it, or see 'kvctl keyspace recover'";
+                    + " has no usable copy of them. Restore it, or see 'kvctl keyspace recover'";
         if (lastEntries.containsKey(group))
             return "the writes after entry " + lastEntries.get(group);
         return directory.find(group).orElseThrow().ring().isPresent()

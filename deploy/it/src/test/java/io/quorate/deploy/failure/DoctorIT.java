@@ -15,6 +15,7 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.RowCorruptor;
 import io.quorate.deploy.harness.TwoSites;
 import io.quorate.deploy.harness.WithTls;
 
@@ -32,6 +33,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /** {@code kvctl doctor} on real nodes, and some of the recoveries that it advises. */
 @WithTls
@@ -57,11 +60,17 @@ class DoctorIT {
                 });
     }
 
-    /** Carries out a step that only stops nodes and runs kvctl. */
+    /** Carries out a step that only stops and starts nodes, and runs kvd and kvctl. */
     private void take(JsonNode step, LocalCluster cluster) {
         for (JsonNode action : step.get("actions")) {
             String kind = action.get("action").asString();
             if (kind.equals("stop")) cluster.node(action.get("machine").asString()).terminate();
+            if (kind.equals("start")) cluster.start(cluster.node(action.get("machine").asString()));
+            if (kind.equals("kvd")) {
+                KvdNode node = cluster.node(action.get("machine").asString());
+                cluster.start(node, action.at("/argv/0").asString());
+                assertEquals(0, node.awaitEnd(), node::log);
+            }
             if (!kind.equals("kvctl")) continue;
             cluster.kvctl(
                     0,
@@ -218,6 +227,60 @@ class DoctorIT {
                         30,
                         fresh.keyspace("logs").range(RangeQuery.prefix(Bytes.EMPTY)).kvs().size());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLastSurvivorKeepsItsOtherKeyspacesIfAPlacedReplicaIsCorrupt(boolean diverges)
+            throws Exception {
+        // At this rate, no snapshot repairs the replica before the others are lost.
+        try (var cluster =
+                        LocalCluster.started("doctor-last-" + diverges, 3, "--snapshot-rate=64KiB");
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            cluster.awaitNewestVersion();
+            cluster.kvctl(0, "keyspace", "create", "logs", "--group", "new", "--copies", "3");
+            var random = new Random(1);
+            byte[] value = new byte[1 << 20];
+            for (int i = 0; i < 8; i++) {
+                random.nextBytes(value);
+                client.exactlyOnce()
+                        .keyspace("logs")
+                        .put(Bytes.utf8("large" + i), Bytes.copyOf(value));
+            }
+            cluster.kvctl(0, "put", "a", "1", "--keyspace", "logs");
+            cluster.kvctl(0, "put", "kept", "1");
+            KvdNode last = cluster.node("n3");
+            String address = last.clientAddress();
+            Eventually.holds(
+                    () -> kvctl(address, "get a --keyspace logs --consistency eventual").expect(0));
+            Eventually.holds(() -> kvctl(address, "get kept --consistency eventual").expect(0));
+            last.terminate();
+            if (diverges) RowCorruptor.diverge(last, 2);
+            else flipBitOfLargeValue(last.dataDir().resolve("groups/2"));
+            cluster.start(last);
+            last.await(
+                    Duration.ofMinutes(1),
+                    "its replica is quarantined",
+                    () -> last.log().contains(diverges ? "data is wrong" : "is damaged"));
+            KvdNode.killAtOnce(List.of(cluster.node("n1"), cluster.node("n2")));
+
+            take(awaitStep(address, " --gone n1,n2", "sole_survivor"), cluster);
+
+            Eventually.holds(
+                    () -> assertEquals("1\n", kvctl(address, "get kept").expect(0).text()));
+            take(awaitStep(address, "", "recover_keyspace"), cluster);
+            Eventually.holds(() -> kvctl(address, "put b 2 --keyspace logs").expect(0));
+        }
+    }
+
+    private static void flipBitOfLargeValue(Path store) throws IOException {
+        try (Stream<Path> files = Files.walk(store)) {
+            Path blobs =
+                    files.filter(file -> file.toString().endsWith(".blob")).findAny().orElseThrow();
+            byte[] content = Files.readAllBytes(blobs);
+            content[content.length / 2] ^= 1;
+            Files.write(blobs, content);
         }
     }
 

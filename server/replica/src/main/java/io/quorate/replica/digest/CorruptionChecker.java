@@ -185,6 +185,20 @@ public final class CorruptionChecker implements Timed {
         return isDamaged || !majority.isEmpty();
     }
 
+    /**
+     * Whether a stopped replica would start in quarantine, because a majority has another state.
+     *
+     * @param installedIndex the log index of the replica's last installed snapshot; 0 if none
+     */
+    public static boolean differsFromMajority(
+            NodeId self, KeyValueMachine state, long installedIndex) {
+        return state.isJustCompared()
+                && state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var majority)
+                && nodes.contains(self)
+                && !majority.isEmpty()
+                && state.digestReports().index() > installedIndex;
+    }
+
     /** Whether replicas differ and no majority agrees. The group then takes no writes. */
     public boolean isDiverged() {
         return state.digestVerdict() instanceof DigestVerdict.Diverged;
