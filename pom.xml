@@ -496,18 +496,18 @@
         <module>deploy/bench/rivals</module>
       </modules>
     </profile>
-    <!-- All tests with new seeds, and the long campaigns that server and deploy/it add. -->
+    <!-- Every test, whatever its tier. .ci/nightly chooses among them, and gives them a new seed. -->
     <profile>
       <id>nightly</id>
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <process.tags>any() | none()</process.tags>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
         <server.jit.level>4</server.jit.level>
-        <!-- Tests count up from the seed. Those of two nights are a million apart. -->
-        <maven.build.timestamp.format>yyDDDHHmmss</maven.build.timestamp.format>
-        <quorate.seed>${maven.build.timestamp}</quorate.seed>
       </properties>
+    </profile>
+    <!-- With -Pnightly: large counts of seeds. server/simulator and deploy/it add theirs. -->
+    <profile>
+      <id>soak</id>
       <build>
         <plugins>
           <plugin>
@@ -515,7 +515,6 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <quorate.seed>${quorate.seed}</quorate.seed>
                 <sim.raftSeeds>1500</sim.raftSeeds>
                 <sim.paxosSeeds>500</sim.paxosSeeds>
                 <partitions.calls>20000</partitions.calls>
@@ -523,24 +522,6 @@
                 <quorum.fixedSeeds>500</quorum.fixedSeeds>
               </systemPropertyVariables>
             </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>print-seed</id>
-                <inherited>false</inherited>
-                <phase>validate</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>echo</executable>
-                  <commandlineArgs>To repeat this run: mvn clean verify -Pnightly -Dquorate.seed=${quorate.seed}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>
@@ -585,7 +566,7 @@
         <format.skip>false</format.skip>
       </properties>
     </profile>
-    <!-- The simulator alone: mvn -pl server -am test -Psim -Dsim.seeds=N; docs/internals/simulator.md. -->
+    <!-- The simulator alone: mvn test -Psim -Dsim.seeds=N; docs/internals/simulator.md. -->
     <profile>
       <id>sim</id>
       <properties>

@@ -1,4 +1,4 @@
-# The nightly tier, in parts, because a hosted job may take at most six hours.
+# The nightly tier, with one job for each part of .ci/nightly.
 name: nightly
 on:
   schedule:
@@ -7,16 +7,25 @@ on:
 permissions:
   contents: read
 jobs:
+  plan:
+    runs-on: ubuntu-24.04
+    outputs:
+      seed: ${{ steps.plan.outputs.seed }}
+      parts: ${{ steps.plan.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: plan
+        run: |
+          # Tests count up from the seed, so those of two nights lie a million apart.
+          echo "seed=$(date --utc +%y%j%H%M%S)" >>"$GITHUB_OUTPUT"
+          echo "parts=$(.ci/nightly 1 --list | cut -d : -f 1 | jq --raw-input . | jq --compact-output --slurp .)" >>"$GITHUB_OUTPUT"
   test:
+    needs: plan
     runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix:
-        part:
-          - -DskipITs
-          - -Dtest=None -Dit.test=*ChaosIT
-          - -Dtest=None -Dit.test=OperationsIT
-          - -Dtest=None -Dit.test=*IT,!*ChaosIT,!OperationsIT
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -27,6 +36,4 @@ jobs:
           java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
-      - run: |
-          set -f
-          sudo --preserve-env env "PATH=$PATH" .ci/run nightly -Dsurefire.failIfNoSpecifiedTests=false ${{ matrix.part }}
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/nightly ${{ needs.plan.outputs.seed }} ${{ matrix.part }}

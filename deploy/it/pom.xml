@@ -267,6 +267,25 @@
   <profiles>
     <profile>
       <id>nightly</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <excludes combine.self="override">
+                <exclude>**/*$*</exclude>
+              </excludes>
+              <systemPropertyVariables>
+                <chart.installer>BOTH</chart.installer>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>soak</id>
       <properties>
         <jit.level>4</jit.level>
         <!-- For the clients of the hour of overload. -->
@@ -278,11 +297,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <excludes combine.self="override">
-                <exclude>**/*$*</exclude>
-              </excludes>
               <systemPropertyVariables>
-                <quorate.seed>${quorate.seed}</quorate.seed>
                 <quorate.embedded>false</quorate.embedded>
                 <chaos.rounds>20</chaos.rounds>
                 <chaos.kills>15</chaos.kills>

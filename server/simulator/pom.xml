@@ -77,7 +77,7 @@
 
   <build>
     <plugins>
-      <!-- The disaster campaign runs planted bugs too. -->
+      <!-- The campaigns of deploy/it run planted bugs too, and have the same budgets of time. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -94,6 +94,7 @@
               <skip>false</skip>
               <includes>
                 <include>io/quorate/mutants/*</include>
+                <include>io/quorate/simulation/TimeBudget.class</include>
               </includes>
             </configuration>
           </execution>
@@ -101,4 +102,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The long campaigns, one at a time. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <unit.threads>1</unit.threads>
+        <!-- From about 500 seeds on, the usual inlining wins back its time. -->
+        <jit.options></jit.options>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/*Test.java</include>
+                <include>**/SoakCampaign.java</include>
+                <include>**/RingCampaign.java</include>
+                <include>**/MutantCampaign.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

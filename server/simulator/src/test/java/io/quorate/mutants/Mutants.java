@@ -1,6 +1,7 @@
 package io.quorate.mutants;
 
 import io.quorate.simulation.Slice;
+import io.quorate.simulation.TimeBudget;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.regex.Pattern;
  *   mutants.only        only those whose name this expression is found in
  *   mutants.sample      so many of them, drawn by mutants.draw
  *   slice               a {@link Slice} of them
+ *   quorate.minutes     a {@link TimeBudget}: as many as fit, in an order drawn by quorate.seed
  *   mutants.seeds       the most seeds for a bug that a test finds; 100 by default
  *   mutants.seedsAlone  the most seeds for one that no test finds; 20,000 by default
  *   mutants.seconds     the most seconds for each finder; 300 by default
@@ -48,9 +50,16 @@ public final class Mutants {
                         Duration.ofSeconds(Long.getLong("mutants.seconds", 300)));
         List<Mutant> all = chosen();
         Slice slice = Slice.chosen();
-        List<Mutant> mutants = all.subList(slice.start(all.size()), slice.end(all.size()));
+        List<Mutant> wanted =
+                new ArrayList<>(all.subList(slice.start(all.size()), slice.end(all.size())));
+        var budget = TimeBudget.start();
+        if (budget.isSet())
+            Collections.shuffle(wanted, new Random(Long.getLong("quorate.seed", 1)));
+        List<Mutant> mutants = new ArrayList<>();
         boolean areAllFound = true;
-        for (Mutant mutant : mutants) {
+        for (Mutant mutant : wanted) {
+            if (!budget.allowsAnother(wanted.size())) break;
+            mutants.add(mutant);
             Optional<MutantResult> known = results.result(mutant).filter(MutantResult::isFound);
             MutantResult verdict =
                     known.isPresent()

@@ -67,6 +67,17 @@ final class CampaignRunner {
         return result.counts();
     }
 
+    /** Runs a scenario under each of its engines, from the run with the number {@code first} on. */
+    static CoverageCounts runWithoutFailure(Scenario scenario, long first, int runs) {
+        int threads = Runtime.getRuntime().availableProcessors();
+        var counts = new CoverageCounts();
+        for (EngineKind engine : scenario.engines())
+            counts.add(
+                    runWithoutFailure(
+                            engine, scenario.seed(first), scenario.stride(), runs, threads));
+        return counts;
+    }
+
     /** Runs seeds under each engine, and demands that they meet some situations. */
     static void meetAll(Set<Situation> situations, long first, int stride, int seeds, int threads) {
         var counts = new CoverageCounts();

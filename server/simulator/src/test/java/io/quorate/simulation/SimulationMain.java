@@ -2,17 +2,20 @@ package io.quorate.simulation;
 
 import io.quorate.core.engine.EngineKind;
 import io.quorate.simulation.world.CoverageCounts;
+import io.quorate.simulation.world.Situation;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Runs seeds as the system properties say, without Maven:
  *
  * <pre>
+ *   sim.scenario   the name of a {@link Scenario}; sim.firstSeed then counts its runs from 1
  *   sim.seeds      how many; 1,000 if nothing is said
  *   sim.firstSeed  the first of them; 1 if nothing is said
  *   sim.stride     from one seed to the next; 1 if nothing is said
@@ -49,12 +52,16 @@ public final class SimulationMain {
 
     /** Runs what the properties say. Answers whether all was well. */
     static boolean isGood() throws IOException {
-        String word = System.getProperty("sim.engine", "raft");
+        Optional<Scenario> scenario =
+                Optional.ofNullable(System.getProperty("sim.scenario")).map(Scenario::named);
+        String word =
+                System.getProperty(
+                        "sim.engine", scenario.orElse(Scenario.RAFT).engines().getFirst().word());
         EngineKind engine =
                 EngineKind.named(word)
                         .orElseThrow(() -> new IllegalArgumentException("no engine " + word));
         Long seed = Long.getLong("sim.seed");
-        return seed == null ? runMany(engine) : runOne(engine, seed);
+        return seed == null ? runMany(engine, scenario) : runOne(engine, seed);
     }
 
     private static boolean runOne(EngineKind engine, long seed) throws IOException {
@@ -67,10 +74,11 @@ public final class SimulationMain {
         return failure.isEmpty();
     }
 
-    private static boolean runMany(EngineKind engine) throws IOException {
-        long first = Long.getLong("sim.firstSeed", 1);
+    private static boolean runMany(EngineKind engine, Optional<Scenario> scenario)
+            throws IOException {
+        long first = scenario.orElse(Scenario.RAFT).seed(Long.getLong("sim.firstSeed", 1));
         int seeds = Integer.getInteger("sim.seeds", 1_000);
-        int stride = Integer.getInteger("sim.stride", 1);
+        int stride = Integer.getInteger("sim.stride", scenario.orElse(Scenario.RAFT).stride());
         int processors = Runtime.getRuntime().availableProcessors();
         int threads = Integer.getInteger("sim.threads", processors);
         long began = System.nanoTime();
@@ -90,11 +98,16 @@ public final class SimulationMain {
                     SeedReplay.of(engine, firstFailed, Optional.empty())
                             .orElse("it does not repeat"));
         }
+        List<Situation> missed =
+                scenario.map(named -> named.missedBy(result.counts()))
+                        .orElseGet(() -> result.counts().missed(engine));
+        if (!missed.isEmpty()) System.out.println("never met: " + missed);
+        // Some situations of a scenario need both engines, or thousands of seeds.
         boolean metAll =
                 seeds < SEEDS_FOR_EVERY_SITUATION
                         || stride != 1
-                        || result.counts().missed(engine).isEmpty();
-        if (!metAll) System.out.println("never met: " + result.counts().missed(engine));
+                        || scenario.isPresent()
+                        || missed.isEmpty();
         return result.failures().isEmpty() && metAll;
     }
 

@@ -122,7 +122,7 @@ final class SimulationTest {
 
     @Test
     void withTransactionsAcrossGroupsEverySeedKeepsEveryPromise() {
-        // A late step rarely finds a lock in apply, or a vote its abort. The nightly tier demands
+        // A late step rarely finds a lock in apply, or a vote its abort. The soak demands
         // them.
         Set<Situation> usual = EnumSet.copyOf(Situation.ofTxns());
         usual.removeAll(Set.of(Situation.LOCK_MET_IN_APPLY, Situation.TXN_VOTE_AFTER_ITS_ABORT));
@@ -141,7 +141,7 @@ final class SimulationTest {
 
     @Test
     void withPlacedGroupsInTwoSitesEverySeedKeepsEveryPromise() {
-        // Few runs lose a whole group, or need force. The nightly tier demands them.
+        // Few runs lose a whole group, or need force. The soak demands them.
         Set<Situation> usual = EnumSet.copyOf(Situation.ofPlacementInSites());
         usual.removeAll(Set.of(Situation.PROMOTION_WAS_FORCED, Situation.PLACED_GROUP_LOST));
         CampaignRunner.meetAll(

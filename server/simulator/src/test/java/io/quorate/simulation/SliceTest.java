@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.stream.IntStream;
 
-/** The parts of the nightly tier leave out no seed. */
+/** The parts of the soak leave out no seed. */
 final class SliceTest {
 
     @ParameterizedTest

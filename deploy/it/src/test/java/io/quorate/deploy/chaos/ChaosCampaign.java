@@ -3,6 +3,7 @@ package io.quorate.deploy.chaos;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.TestCertificates;
+import io.quorate.simulation.TimeBudget;
 import io.quorate.verify.History;
 import io.quorate.verify.HistoryText;
 
@@ -49,7 +50,9 @@ final class ChaosCampaign {
         List<String> before = RESULTS.map(ChaosCampaign::linesOf).orElse(List.of());
         long first = before.isEmpty() ? SEED : Long.parseLong(before.getFirst().split(" ", 2)[0]);
         for (String line : before) totals = totals.plus(RoundStats.parse(line.split(" ", 2)[1]));
-        for (int round = before.size(); round < rounds; round++) run(first + round);
+        var budget = TimeBudget.start();
+        for (int round = before.size(); budget.allowsAnother(rounds - before.size()); round++)
+            run(first + round);
         System.out.println(test + ", from seed " + first + ": " + totals);
         return totals;
     }

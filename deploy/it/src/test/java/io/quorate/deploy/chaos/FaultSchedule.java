@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
  */
 final class FaultSchedule {
 
-    /** The nightly tier has 15. */
+    /** The soak has 15. */
     static final int KILLS_OF_LEADERS = Integer.getInteger("chaos.kills", 3);
 
     private static final int KILLS_OF_FOLLOWERS = Math.ceilDiv(KILLS_OF_LEADERS, 3);

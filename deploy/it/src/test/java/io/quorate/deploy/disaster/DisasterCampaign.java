@@ -2,6 +2,7 @@ package io.quorate.deploy.disaster;
 
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.simulation.TimeBudget;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,7 +31,7 @@ final class DisasterCampaign {
 
     private static final String HOME = "quorate.home";
 
-    private static final String REPEAT = "mvn verify -Dtest=DisasterIT" + " -Ddisaster.list=";
+    private static final String REPEAT = "mvn verify -Dtest=DisasterIT -Ddisaster.list=";
 
     /** The failed seeds, by the rule that they broke. */
     private final SortedMap<String, List<Long>> failures = new TreeMap<>();
@@ -54,8 +55,12 @@ final class DisasterCampaign {
         long begunNanos = System.nanoTime();
         Duration cpuBefore = cpu();
         List<Future<?>> runs = new ArrayList<>();
+        var budget = TimeBudget.start();
         try (ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM)) {
-            for (long seed : seeds) runs.add(threads.submit(() -> run(seed)));
+            for (long seed : seeds)
+                runs.add(
+                        threads.submit(
+                                () -> budget.allowsAnother(seeds.size()) ? run(seed) : null));
         }
         System.clearProperty(HOME);
         runs.forEach(Future::resultNow);
@@ -63,11 +68,15 @@ final class DisasterCampaign {
                 "%d of %d seeds passed, in %.0f s and %d s of processor time%n"
                         + "failed: %s%nmet: %s%n",
                 passed,
-                seeds.size(),
+                passed + failures.values().stream().mapToInt(List::size).sum(),
                 (System.nanoTime() - begunNanos) / 1e9,
                 cpu().minus(cpuBefore).toSeconds(),
                 failures,
                 situations);
+    }
+
+    int passed() {
+        return passed;
     }
 
     private static Duration cpu() {

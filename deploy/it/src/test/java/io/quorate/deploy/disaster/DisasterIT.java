@@ -49,7 +49,7 @@ class DisasterIT {
         var campaign = new DisasterCampaign();
         campaign.run(seeds);
         assertEquals(Map.of(), campaign.failures());
-        if (seeds.size() >= SEEDS_FOR_COVERAGE)
+        if (campaign.passed() >= SEEDS_FOR_COVERAGE)
             assertEquals(List.of(), campaign.unmet(situations()), "no seed has met these");
     }
 

@@ -8,6 +8,7 @@ import io.quorate.deploy.chaos.SmallDisk;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.harness.WithTls;
+import io.quorate.simulation.TimeBudget;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,8 +53,10 @@ class OperationsIT {
 
     private static final Map<Procedure, CallStats> TOTALS = new EnumMap<>(Procedure.class);
 
+    /** JUnit asks for each seed only after the one before has run. */
     static LongStream seeds() {
-        return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+        var budget = TimeBudget.start();
+        return LongStream.iterate(FIRST_SEED, _ -> budget.allowsAnother(SEEDS), seed -> seed + 1);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -103,7 +103,7 @@ class KubernetesChartIT {
     }
 
     @ParameterizedTest
-    @MethodSource("installers")
+    @MethodSource("helmByDefault")
     void aReleaseOf040IsUpgradedAndRestored(ChartInstaller installer) throws IOException {
         String released = released(ReleasedDistribution.FOURTH, "deploy/helm deploy/observe");
         try (var release = new ChartRelease(kubernetes, installer, directory, "old")) {
@@ -112,7 +112,7 @@ class KubernetesChartIT {
     }
 
     @ParameterizedTest
-    @MethodSource("installers")
+    @MethodSource("bothByDefault")
     void theSizeChangesAndHarmfulValuesAreRefused(ChartInstaller installer) throws IOException {
         try (var release = new ChartRelease(kubernetes, installer, directory, "values")) {
             new ChartLifecycle(release).changeValues();
@@ -120,19 +120,31 @@ class KubernetesChartIT {
     }
 
     @ParameterizedTest
-    @MethodSource("installers")
+    @MethodSource("kubectlByDefault")
     void anUpgradeStopsNoHealthyPodWhileAMemberIsDown(ChartInstaller installer) throws IOException {
         try (var release = new ChartRelease(kubernetes, installer, directory, "losses")) {
             new ChartLifecycle(release).loseMembers();
         }
     }
 
-    /** {@code -Dchart.installer=HELM} runs only that one. */
-    static List<ChartInstaller> installers() {
-        String only = System.getProperty("chart.installer", "");
-        return only.isEmpty()
+    static List<ChartInstaller> helmByDefault() {
+        return installers("HELM");
+    }
+
+    static List<ChartInstaller> kubectlByDefault() {
+        return installers("KUBECTL");
+    }
+
+    static List<ChartInstaller> bothByDefault() {
+        return installers("BOTH");
+    }
+
+    /** {@code -Dchart.installer} gives all tests HELM, KUBECTL, or BOTH as in the nightly tier. */
+    private static List<ChartInstaller> installers(String byDefault) {
+        String chosen = System.getProperty("chart.installer", byDefault);
+        return chosen.equals("BOTH")
                 ? List.of(ChartInstaller.values())
-                : List.of(ChartInstaller.valueOf(only));
+                : List.of(ChartInstaller.valueOf(chosen));
     }
 
     /** The pods run as on OpenShift. */

@@ -1,6 +1,7 @@
 package io.quorate.replica.dynamo.sim;
 
 import io.quorate.simulation.Slice;
+import io.quorate.simulation.TimeBudget;
 
 import org.junit.jupiter.api.Test;
 
@@ -14,11 +15,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Many seeds of the simulator of rings. Only the nightly tier runs it. System properties:
+ * Many seeds of the simulator of rings. Only the nightly tier and the soak run it. System
+ * properties:
  *
  * <pre>
  *   quorum.firstSeed  quorate.seed, or 1. From 1,000,000 on, seeds have all features
  *   quorum.seeds      50,000 if nothing is said
+ *   quorate.minutes   a {@link TimeBudget} in place of that count
  *   slice             a {@link Slice} of them
  *   quorum.progress   a file with the first seed that has not passed; a run goes on from there
  *   quorum.trace      true: prints every message, reply, fault and store
@@ -46,7 +49,10 @@ final class RingCampaign {
             first = Long.parseLong(Files.readString(progress.orElseThrow()).strip());
         Map<String, Long> tally = new TreeMap<>();
         List<AssertionError> failures = new ArrayList<>();
-        for (long seed = first; seed < end && failures.size() < FAILURES_MAX; seed++) {
+        var budget = TimeBudget.start();
+        for (long seed = first;
+                budget.allowsAnother(end - first) && failures.size() < FAILURES_MAX;
+                seed++) {
             try {
                 RingSimulation.run(seed, tally);
                 tally.merge("passed", 1L, Long::sum);
