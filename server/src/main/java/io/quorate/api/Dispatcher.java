@@ -32,15 +32,18 @@ import io.quorate.v1.WatchRequest;
 import java.util.Optional;
 
 /**
- * Takes every call through the same steps. Quorate's gRPC, etcd's API, the HTTP routes and the
- * console all come through here. The steps stand below in the order in which they run:
+ * Takes every call through the same steps. Quorate's gRPC, the HTTP routes, the console, and the
+ * calls into which etcd's API is translated all come through here. The steps stand below in the
+ * order in which they run:
  *
  * <ol>
- *   <li>When the call opens: check its headers, authenticate the caller, select the keyspace,
- *       authorize the method, and start reading.
- *   <li>For each request: choose the group, authorize the request, apply the user's limits, and
- *       accept it.
- *   <li>Once: ask the {@link Router} for the call's route, and start the call there.
+ *   <li>When the call opens: check its headers, begin its audit record, authenticate the caller,
+ *       select the keyspace, authorize the method, and start reading.
+ *   <li>For each request: choose the group, authorize the request, apply the limits of its user and
+ *       its stream, and accept it.
+ *   <li>Once: ask the {@link Router} for the call's route, and start the call there. A unary call
+ *       is routed when its client has half-closed. A stream is routed at once, or with its first
+ *       request if that decides the route.
  * </ol>
  *
  * <p>A call is served by the service method of the same name, in the call's group. For example, a

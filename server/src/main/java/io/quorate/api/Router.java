@@ -45,15 +45,19 @@ import java.util.function.Supplier;
  * group. A client may name the group in a header, as the Java client does. Otherwise the group is
  * that of the request's keyspace ({@link #groupOf(Target)}). A request that names no keyspace uses
  * the keyspace in the call's header or the user's home keyspace ({@link #groupOf(GroupId, GroupId,
- * Metadata)}), and else the default keyspace, which is in group 1.
+ * Metadata)}), and else the default keyspace, which is in group 1. {@link RoutingHeaders} has the
+ * exceptions that released clients rely on.
  *
  * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
  * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
- * client.
+ * client. {@link MethodSpecs} says which methods need the leader: writes do, and reads do not.
  *
- * <p>A call of etcd's API first asks {@link #routeEtcd} whether this node has its keyspace. If so,
- * the call is translated into calls of Quorate's own API, and each of those is routed in the two
- * steps above.
+ * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
+ * routed in the two steps above. Outside the default keyspace, {@link #routeEtcd} first says on
+ * which node that translation runs.
+ *
+ * <p>A quorum keyspace has no leader, so every node takes its calls. Its protocol then passes each
+ * write to a replica ({@code core.dynamo.WriteForwarder}).
  *
  * <p>Runs on the event loop.
  */
@@ -64,8 +68,8 @@ public final class Router {
         /** On this node, which has a replica of the call's keyspace. */
         LOCAL,
         /**
-         * On another node, which has a replica of the keyspace. The translation needs direct access
-         * to a replica's revision and history.
+         * On another node, which has a replica of the keyspace. etcd's responses and watches need
+         * direct access to a replica's revision and history.
          */
         REPLICA,
         /** On this node, once it has opened the keyspace's new group. */
@@ -119,13 +123,19 @@ public final class Router {
      * Decides which node serves a call of a group. The first rule that applies wins:
      *
      * <ol>
-     *   <li>If other partitions hold some of the call's keys, the call is split among them.
-     *   <li>A call that another member has forwarded is served here. It is never forwarded again.
+     *   <li>If other partitions hold some of the call's keys, the call is split among them, even if
+     *       that makes only one part. The {@link CallSplitter} also sends the deletion of a
+     *       partitioned or lost keyspace to group 1, and a transaction across partitions to its
+     *       lowest group.
+     *   <li>If the group has lost its data, the call fails.
+     *   <li>A call that another member has forwarded is served here, or refused. It is not
+     *       forwarded again.
      *   <li>If a header names another member, the call goes there.
-     *   <li>If the group is placed on other nodes, the call goes to one of its replicas.
+     *   <li>If the group is placed, so that only some nodes have replicas, and this node has none,
+     *       the call goes to one that has.
      *   <li>If only the leader can serve the call and another member leads, the call goes there.
-     *   <li>Otherwise this node serves the call. If it follows, it may still answer "not the
-     *       leader".
+     *   <li>Otherwise this node serves the call. If it is a follower, its service may still answer
+     *       "not the leader", with the leader's address.
      * </ol>
      *
      * @param first the call's first request, if that has arrived
@@ -146,7 +156,10 @@ public final class Router {
                 : routeInGroup(spec, method, group, headers, first);
     }
 
-    /** Routes an unsplit call, or one part of a split call, by rules 3 to 6 of {@link #route}. */
+    /**
+     * Routes an unsplit call, or one part of a split call, by rule 2, and rules 4 to 7 of {@link
+     * #route}.
+     */
     <Q, A> CallRoute<Q, A> routeInGroup(
             MethodSpec<Q> spec,
             MethodDescriptor<Q, A> method,

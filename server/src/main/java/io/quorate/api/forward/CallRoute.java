@@ -30,6 +30,9 @@ public sealed interface CallRoute<Q, A> {
     /** The client has named another member, as it does to ask each member for its status. */
     record NamedMember<Q, A>(GroupId group, Member member) implements CallRoute<Q, A> {}
 
-    /** This node sends a part of the call to each partition of its keys, and merges the answers. */
+    /**
+     * This node sends a part of the call to each group that it needs, usually the partitions of its
+     * keys, and merges the answers.
+     */
     record Split<Q, A>(ServerCallHandler<Q, A> merger) implements CallRoute<Q, A> {}
 }
