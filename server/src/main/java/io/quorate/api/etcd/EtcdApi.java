@@ -278,8 +278,8 @@ public final class EtcdApi {
     }
 
     /**
-     * An interceptor for gRPC's health service. It answers a tenant's health check with the health
-     * of the group that stores the tenant's keyspace.
+     * An interceptor for gRPC's health service. It answers the health check of a tenant (a caller
+     * of a non-default keyspace) with the health of the group that stores that keyspace.
      */
     public ServerInterceptor healthOfTenants() {
         return new TenantHealth(() -> keyspaces, ports);
@@ -427,9 +427,9 @@ public final class EtcdApi {
     }
 
     /**
-     * The fallback when the caller's keyspace cannot be resolved: sign-in, auth status and member
-     * listing then use the default keyspace. The exception is a member listing for a keyspace that
-     * does not exist, such as a deleted one, which fails.
+     * Handles a sign-in, auth status or member listing call whose keyspace cannot be resolved, by
+     * serving it from the default keyspace. There is one exception: a member listing fails if its
+     * keyspace does not exist, for example because it was deleted.
      */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
@@ -478,10 +478,11 @@ public final class EtcdApi {
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // Send a sign-in to another member if this one has lost its leader: etcd's Go client signs
-        // in before each new stream, and other members may not recognize a token issued here. Skip
-        // this if any user has a home keyspace, because such a user may be served while group 1 has
-        // no leader.
+        // If this member has lost its leader, refuse a sign-in so that the client tries another
+        // member. etcd's Go client signs in before each new stream, and other members may not
+        // recognize an auth token issued here. Skip this if any user has a home keyspace (one that
+        // its etcd calls use by default): that keyspace's group may work while group 1 has no
+        // leader.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

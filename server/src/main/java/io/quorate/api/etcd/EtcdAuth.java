@@ -173,7 +173,8 @@ final class EtcdAuth {
      * Deletes a role.
      *
      * <p>Until an etcd client enables authentication, a request to delete the role "root" only
-     * revokes it from the named users. The role still exists, and the anonymous user keeps it.
+     * revokes it from the users that etcd clients can see. The role still exists, and the anonymous
+     * user keeps it.
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {

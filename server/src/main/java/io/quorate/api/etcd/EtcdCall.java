@@ -148,7 +148,10 @@ final class EtcdCall {
                                 });
     }
 
-    /** Counts a unary response toward the user's memory limit until it is read, and returns it. */
+    /**
+     * Charges a unary response to the user's memory limit until the client has read it. Returns the
+     * same response.
+     */
     <A extends Message> A held(A response) {
         meter.holdResponse(response);
         return response;

@@ -73,9 +73,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (status.isOk()) return status;
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // A call with an expired token counts as unauthenticated, so it gets only a small memory
-        // budget. If the call exceeds that budget, report an invalid token rather than overload, so
-        // that the client signs in again.
+        // A call with an expired auth token counts as unauthenticated, so it gets only a small
+        // memory budget. If the call exceeds that budget, report an invalid token rather than
+        // overload, so that the client signs in again.
         boolean hasEndedToken =
                 meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()

@@ -13,8 +13,9 @@ import io.quorate.v1.KvGrpc;
 
 /**
  * Reads the current value of one key for an etcd client. This is the most frequent call, so its
- * first attempt goes straight to the dispatcher, without a local call or a future. If that attempt
- * fails, {@link EtcdCall} retries it like any other. Runs on the event loop.
+ * first attempt goes straight to the dispatcher, without allocating a {@code LocalCall} or a
+ * future. If that attempt fails, {@link EtcdCall} retries it like any other. Runs on the event
+ * loop.
  */
 final class EtcdGet extends ServerCall<GetRequest, GetResponse> {
 

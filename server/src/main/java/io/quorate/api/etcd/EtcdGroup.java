@@ -120,9 +120,9 @@ public final class EtcdGroup {
     }
 
     /**
-     * Whether this node seems partitioned: it is not the leader, and has heard from no other member
-     * for a little longer than their ping interval. Unlike the loss of a leader, this signal is not
-     * triggered by an election, and not delayed by a busy machine.
+     * Whether this node seems cut off from the network: it is not the leader, and has heard from no
+     * other member for a little longer than their ping interval. Unlike the loss of a leader, this
+     * signal is not triggered by an election, and not delayed by a busy machine.
      */
     boolean isCutOff() {
         return membership.silenceNanos().getAsLong() >= electionNanos * 5 / 4 && !engine.leads();
@@ -130,9 +130,9 @@ public final class EtcdGroup {
 
     /**
      * The error for a call while this replica has no leader. At first it is a retryable error that
-     * sends the client to another member. It becomes "no leader" only after the delay at which
-     * watches fail too, because on that error etcd's Go client stops renewing the leases of a
-     * caller that requires a leader.
+     * sends the client to another member. It becomes "no leader" only once the leader has been
+     * missing for so long that watches fail too. The delay matters because, on "no leader", etcd's
+     * Go client stops renewing the leases of a caller that set the require-leader header.
      */
     StatusRuntimeException leaderlessError() {
         return leaderlessNanos() < WatchLimits.defaults().leaderlessNanos()

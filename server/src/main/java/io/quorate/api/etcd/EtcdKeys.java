@@ -11,8 +11,8 @@ import io.quorate.v1.KeyValue;
 import java.util.List;
 
 /**
- * The keys that an etcd request names. An empty {@code end} means the one key {@code start}; a zero
- * byte means all keys from {@code start} on.
+ * The keys that an etcd request names. An empty {@code end} means the one key {@code start}. An
+ * {@code end} that is a single zero byte means all keys from {@code start} on.
  */
 record EtcdKeys(ByteString start, ByteString end) {
 

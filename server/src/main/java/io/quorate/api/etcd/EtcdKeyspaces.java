@@ -49,8 +49,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Whether the call uses the default keyspace whoever its user is: the call names no keyspace,
-     * and no user has a home keyspace.
+     * Whether the call is known to use the default keyspace without identifying its user. That is
+     * so if the call names no keyspace, and no user has a home keyspace (one that the user's etcd
+     * calls go to by default).
      */
     boolean isOfDefault(EtcdCaller caller) {
         return caller.named().isEmpty() && !access.hasHomes();
@@ -170,8 +171,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Whether this node can serve the keyspace: its group has a leader, this node is neither fenced
-     * nor excluded, and the local replica, if there is one, is not far behind.
+     * Whether this node can serve the keyspace. The keyspace's group must have a leader. This node
+     * must not be fenced, removed from the cluster, or one that has lost its disk. And the local
+     * replica, if there is one, must not be far behind.
      */
     boolean isHealthy(SelectedKeyspace keyspace) {
         EtcdGroup first = ofDefault.first();

@@ -91,8 +91,8 @@ public final class EtcdMethods {
     }
 
     /**
-     * Whether a client may call this method before it signs in, when its home keyspace is not yet
-     * known.
+     * Whether a client may call this method before it signs in. At that point its user is unknown,
+     * and so is the keyspace that the user's calls go to by default.
      */
     static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
         return BEFORE_SIGN_IN.contains(method.getBareMethodName());

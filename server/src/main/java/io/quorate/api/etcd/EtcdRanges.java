@@ -137,14 +137,14 @@ final class EtcdRanges {
         private Optional<ListTurns.Turn> turn = Optional.empty();
 
         /**
-         * This read's latest wait, for its turn or for response memory. The future fails if the
-         * call ends.
+         * This read's latest wait: for earlier multi-page reads to finish, or for response memory.
+         * The future fails if the call ends.
          */
         private CompletableFuture<Void> awaited = completedFuture(null);
 
         /**
          * Whether this read had to queue behind another multi-page read. It then discards its first
-         * page, and starts over when its turn comes.
+         * page, and starts over once the queue lets it run.
          */
         private boolean isQueued;
 
@@ -167,8 +167,9 @@ final class EtcdRanges {
         private boolean takeTurn() {
             turn = Optional.of(turns.add(call.node().keyspace().id(), call.meter().responses()));
             call.onEnd(() -> awaited.completeExceptionally(Status.CANCELLED.asRuntimeException()));
-            // Once its turn begins, exempt this read from its keyspace's response budget. Waiting
-            // for that budget during the turn would block the large reads of all other keyspaces.
+            // Multi-page reads run one at a time. While this one runs, exempt it from its
+            // keyspace's memory budget for responses. If it waited for that budget, it would block
+            // the multi-page reads of all other keyspaces.
             awaited = turn.get().begun.thenRun(() -> call.meter().setAdmitted(true));
             isQueued = !awaited.isDone();
             return !isQueued;
@@ -228,8 +229,8 @@ final class EtcdRanges {
         }
 
         /**
-         * Reads all pages. If another multi-page read is running, waits for this read's turn and
-         * then starts over from the first page.
+         * Reads all pages. Multi-page reads run one at a time, so this one may have to queue. It
+         * then starts over from the first page once it may run.
          */
         CompletableFuture<Void> gather() {
             return readPages()

@@ -131,7 +131,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return kept.build();
     }
 
-    /** Truncates a key to one byte over the limit, so it compares the same with valid keys. */
+    /**
+     * Truncates a key to one byte over the key size limit. Compared with any valid key, the result
+     * sorts as the original key did.
+     */
     private static ByteString bounded(ByteString key) {
         return key.size() <= Limits.KEY_BYTES_MAX
                 ? key
@@ -222,7 +225,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return fragmentsOf.map(watches::get).orElse(watch);
     }
 
-    /** Whether a watch may take more events now. A refused watch is woken later, to ask again. */
+    /** Whether a watch may take more events now. If not, it is woken later, to ask again. */
     boolean mayRead(EtcdWatch watch) {
         if (nextToSend(watch).equals(watch)) return partial.mayRead(watch, () -> isReady(watch));
         blocked.add(watch);

@@ -12,8 +12,8 @@ import java.util.concurrent.Future;
 final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest> {
 
     /**
-     * The limit on concurrent renewals per stream. A client renews all its leases on one stream,
-     * and those renewals must be able to share commits.
+     * The limit on concurrent renewals per stream. A client renews all its leases on one stream, so
+     * many renewals must be in flight at once to be committed in one batch.
      */
     private static final int IN_FLIGHT_MAX = 128;
 

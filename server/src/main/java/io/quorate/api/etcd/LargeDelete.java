@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Deletes a range that is too large for an ordinary delete. It first tries one bulk delete. If that
- * is also too large, or lacks disk space, it deletes the range in parts, each with its own
- * revision. Runs on the event loop.
+ * Deletes a range that is too large for an ordinary delete. It first tries one bulk delete, which
+ * is atomic too but has higher limits. If the range exceeds those too, or disk space is short, it
+ * deletes the range in parts, each with its own revision. Runs on the event loop.
  */
 final class LargeDelete {
 
@@ -67,8 +67,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // The next delete covers the keys read here, except the last one, so it needs at least two.
-        // A page may hold only one key, so keep reading pages until there are two.
+        // Read at least two keys: the next delete uses the last key read as its exclusive end. A
+        // page may hold only one key, so keep reading pages until there are two.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)

@@ -28,7 +28,10 @@ final class ListTurns {
             this.keyspace = keyspace;
         }
 
-        /** Ends the turn, or leaves the queue if it has not begun. Call it once. */
+        /**
+         * Removes this range read from the queue. If it was running, lets the next one start. Call
+         * it once.
+         */
         void end() {
             keyspace.turns.remove(this);
             if (keyspace.turns.isEmpty()) keyspaces.remove(keyspace.id);
@@ -72,7 +75,7 @@ final class ListTurns {
 
     private Optional<Turn> running = Optional.empty();
 
-    /** Queues a range read. Its turn may already have begun when this method returns. */
+    /** Queues a range read. If it may run at once, the result's {@code begun} is already done. */
     Turn add(int keyspace, ResponseBudget share) {
         var turn = new Turn(keyspaces.computeIfAbsent(keyspace, id -> new Keyspace(id, share)));
         turn.keyspace.turns.add(turn);

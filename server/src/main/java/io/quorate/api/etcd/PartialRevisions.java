@@ -22,8 +22,8 @@ import java.util.function.BooleanSupplier;
 final class PartialRevisions {
 
     /**
-     * Each group's watches may buffer {@code bytesMax} divided by this number, even if other groups
-     * have used up the limit.
+     * Each group's watches may always buffer the node's limit ({@code bytesMax}) divided by this
+     * number, even if other groups have used up that limit.
      */
     private static final int GUARANTEED_DIVISOR = 16;
 

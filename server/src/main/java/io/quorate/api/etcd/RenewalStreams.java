@@ -114,8 +114,9 @@ final class RenewalStreams {
 
         /**
          * How long a renewal may go unanswered before the stream is closed. The limit is short if
-         * group 1 suggests a network partition: group 1 has the shortest timeouts, so it notices
-         * first. It is not zero, because the lease's own group may still work. Without a sign of a
+         * this node seems cut off, or group 1 has lost its leader. Either suggests a network
+         * partition, which group 1 notices first because it has the shortest timeouts. Even then
+         * the limit is not zero, because the lease's own group may still work. Without a sign of a
          * partition, the limit is longer than an election. A forwarded stream always has a limit,
          * because the member to which this node forwards may hang.
          */

@@ -25,8 +25,9 @@ final class TenantThrottle {
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
 
     /**
-     * A rate cut assumes at least this throughput, so that one slow call during a small burst does
-     * not throttle tenants hard.
+     * When a slow call lowers the rate limit, the new limit is a fraction of the measured
+     * throughput. That throughput counts as at least this value, so that one slow call during a
+     * small burst does not throttle tenants hard.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
@@ -58,8 +59,8 @@ final class TenantThrottle {
     private long largeUntil;
 
     /**
-     * The recent bytes of large messages in throttleable calls. The sum decays exponentially with a
-     * time constant of one second, so it approximates bytes per second.
+     * The bytes of the large messages recently charged to any tenant's rate limit. The sum decays
+     * exponentially with a time constant of one second, so it approximates bytes per second.
      */
     private double recentBytes;
 
@@ -144,8 +145,8 @@ final class TenantThrottle {
         }
 
         /**
-         * Charges a message of a throttleable call to the tenant's rate limit. A large message
-         * delays the tenant's next throttleable call.
+         * Charges a request or response to the tenant's rate limit. If the message is large, it
+         * delays the tenant's next call that may be large, such as a range read.
          */
         void charge(int bytes) {
             if (bytes < LARGE_BYTES) return;
@@ -184,7 +185,8 @@ final class TenantThrottle {
             // had no large messages, or are already throttled to near the minimum rate.
             if (!isBesideLarge || rate() < 2 * BYTES_PER_SECOND_MIN)
                 usualNanos += (nanos - usualNanos) / 32;
-            // Calls that began before the last cut say nothing about the new rate.
+            // Calls that began before the rate limit was last lowered say nothing about the new
+            // limit.
             if (!isBesideLarge || excess <= 1 || startedAt < cutAt) return;
             double used = Math.max(recentBytesPerSecond(), BYTES_PER_SECOND_TO_CUT_MIN);
             rateAtCut = Math.max(BYTES_PER_SECOND_MIN, Math.min(rate(), used) / (2 * excess));

@@ -39,7 +39,10 @@ final class Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
-    /** The largest message translated on the event loop. That takes under a millisecond. */
+    /**
+     * The largest message that is converted between HTTP and gRPC form on the event loop, rather
+     * than in the thread pool. Converting it takes under a millisecond.
+     */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /** How long a client may leave a response unread while the memory for responses is used up. */

@@ -10,12 +10,12 @@ import io.netty.channel.Channel;
 final class GatewaySlots {
 
     /**
-     * The heap bytes counted for each slot. It is what the costliest kind of connection needs: an
-     * HTTP/2 connection that also carries gRPC calls.
+     * The heap bytes assumed for each HTTP connection or HTTP/2 stream. It is what the costliest
+     * kind of connection needs: an HTTP/2 connection that also carries gRPC calls.
      */
     private static final int SLOT_BYTES = 24 << 10;
 
-    /** All slots together may use one third of the heap. */
+    /** The HTTP API's connections and HTTP/2 streams may together use one third of the heap. */
     private static final int HEAP_DIVISOR = 3;
 
     private long free;

@@ -20,8 +20,9 @@ interface HttpApi {
     interface Responder<A> {
 
         /**
-         * The largest response that is translated in one piece. Translating takes three times the
-         * response's size in memory, so a larger one must be written in parts.
+         * The largest gRPC response that is converted to an HTTP body in one piece. Converting
+         * takes three times the response's size in memory, so a larger one must be written in
+         * parts.
          */
         int WHOLE_BYTES_MAX = 16 << 20;
 
@@ -42,9 +43,9 @@ interface HttpApi {
     }
 
     /**
-     * An HTTP header's value, for gRPC metadata. Throws unless it is printable ASCII. A value that
-     * is too long even for a token is cut to one byte over that limit. So it fits into the
-     * metadata, and authentication refuses and logs it as it does any other bad token.
+     * An HTTP header's value, for gRPC metadata. Throws unless it is printable ASCII. A value
+     * longer than the longest valid authorization header is cut to one byte over that length. So it
+     * fits into the metadata, and authentication refuses and logs it like any other bad credential.
      */
     static Optional<String> header(HttpRequest request, String name) {
         return Optional.ofNullable(request.headers().get(name)).map(value -> checked(name, value));

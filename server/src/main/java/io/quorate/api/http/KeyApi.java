@@ -203,7 +203,7 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
 
         /**
          * Resumes a watch after the event named by the Last-Event-ID header. The id is a revision
-         * or, for a partitioned keyspace, a token that holds the partitions' revisions.
+         * or, for a partitioned keyspace, an opaque string that encodes the partitions' revisions.
          */
         private static void resume(WatchRequest.Builder watch, String id) {
             ByteString token = ByteString.copyFromUtf8(id);

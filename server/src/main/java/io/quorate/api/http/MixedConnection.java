@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * An HTTP/2 connection with both gRPC calls and HTTP API requests. The calls pass unchanged through
- * a {@code GrpcTunnel} to the gRPC server. The requests are translated. Runs on the event loop.
+ * An HTTP/2 connection with both gRPC calls and HTTP API requests. The gRPC calls pass unchanged
+ * through a {@code GrpcTunnel} to the gRPC server. The HTTP requests are translated into in-process
+ * API calls. Runs on the event loop.
  */
 final class MixedConnection extends ChannelInboundHandlerAdapter {
 

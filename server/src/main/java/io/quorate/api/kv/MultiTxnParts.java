@@ -77,7 +77,10 @@ final class MultiTxnParts {
 
     private final MultiTxnRequest request;
 
-    /** The pieces, sorted by group, and within a group in request order. */
+    /**
+     * The transaction's compares and operations, split into one piece per request part and group.
+     * Sorted by group, and within a group in request order.
+     */
     private final List<Piece> pieces = new ArrayList<>();
 
     /** {@code places} has one entry for each part of the request, in request order. */

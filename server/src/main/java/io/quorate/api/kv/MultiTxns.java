@@ -124,8 +124,8 @@ public record MultiTxns(
 
     /**
      * Finds a keyspace's group and id. The result is empty for a deleted keyspace that had its own
-     * group. It stays empty during log replay after a restart, although group 1 then briefly lists
-     * the deleted keyspace again.
+     * group. That holds even while a restarted node replays its log, when its copy of group 1
+     * briefly lists the deleted keyspace again.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

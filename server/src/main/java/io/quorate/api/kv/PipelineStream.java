@@ -40,8 +40,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
-     * The stream delays get operations while this many bytes of results await the client. It is
-     * small, because the pipelines of other groups may share the gRPC stream, and wait behind them.
+     * The stream delays get operations while this many bytes of results await the client. The limit
+     * is small, because the pipelines of other groups may share the gRPC stream, and their results
+     * would wait behind these.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 

@@ -51,7 +51,10 @@ final class RangePager {
     /** How long an idle store snapshot may stay open. While open, it blocks freeing disk space. */
     private static final long IDLE_SECONDS_MAX = 10;
 
-    /** The most open sorted ranges per node. Each holds megabytes until its client takes them. */
+    /**
+     * The most range reads with a sort order that a node keeps open at once. Each holds megabytes
+     * of results until its client reads them.
+     */
     private static final int SORTS_MAX = 4;
 
     private final ServerCallStreamObserver<RangeResponse> call;

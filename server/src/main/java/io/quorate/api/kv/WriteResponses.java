@@ -63,7 +63,10 @@ record WriteResponses(ResponseHeaders headers) {
                 .build();
     }
 
-    /** Whether an outcome has a result of the right kind for each operation of its branch. */
+    /**
+     * Whether a transaction's outcome has a result of the right kind for each operation of the
+     * branch (success or failure) that ran.
+     */
     static boolean matches(io.quorate.v1.Txn request, Outcome outcome) {
         if (!(outcome instanceof Outcome.Txn done)) return false;
         var operations = branch(request, done);
@@ -89,8 +92,8 @@ record WriteResponses(ResponseHeaders headers) {
     }
 
     /**
-     * Builds a transaction's result. It needs the request too, because a put's previous version
-     * does not contain its key.
+     * Builds a transaction's result. The request supplies the key of each put: the outcome holds
+     * the value that a put overwrote, but not its key.
      */
     static TxnResult result(io.quorate.v1.Txn request, Outcome.Txn done) {
         boolean succeeded = done.branch() == Outcome.Branch.SUCCESS;

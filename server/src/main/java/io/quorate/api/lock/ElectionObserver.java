@@ -47,7 +47,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
                 });
     }
 
-    /** Finds the keyspace, and starts the first check. */
+    /** Looks up the keyspace, and then reads the election's leader for the first time. */
     void begin(String keyspace) {
         service.group().names().resolve(keyspace, call, this::beginIn);
     }
@@ -57,7 +57,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
         checkLeader();
     }
 
-    /** Finds the current leader, and responds if it has changed. */
+    /** Reads the election's current leader, and sends it to the client if it has changed. */
     private void checkLeader() {
         isDue = false;
         if (call.isCancelled()) return;

@@ -25,8 +25,8 @@ final class LockCommands {
     private LockCommands() {}
 
     /**
-     * The command that adds a lease's entry to a queue, or finds the existing one. Without a {@code
-     * value}, a new entry's key gets an empty value, and an existing key keeps its own.
+     * The command that adds a lease's entry to a lock's queue, or finds the existing one. If {@code
+     * value} is absent, a new entry gets an empty value, and an existing entry keeps its value.
      */
     static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));

@@ -148,7 +148,10 @@ record LockQueue(int keyspace, Bytes name) {
         return place.version().createRevision();
     }
 
-    /** {@code isBetter} compares two queue entries by their create revisions. */
+    /**
+     * Finds the best of the queue entries that {@code wanted} accepts. Given the create revisions
+     * of two entries, {@code isBetter} says whether to prefer the first.
+     */
     private Optional<KeyVersion> best(
             KeyValueView view, Predicate<KeyVersion> wanted, BiPredicate<Long, Long> isBetter) {
         Optional<KeyVersion> best = Optional.empty();

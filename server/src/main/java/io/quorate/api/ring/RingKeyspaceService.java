@@ -53,8 +53,8 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
     }
 
     /**
-     * The nodes that are down and block a change of the ring. A join, a leave or an alteration
-     * needs all of the ring's nodes.
+     * The nodes that are down and so block a change of the ring. Adding or removing a replica, or
+     * changing the ring's settings, needs all of the ring's nodes to be up.
      */
     private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
         List<NodeId> holders = status.ring().holders();

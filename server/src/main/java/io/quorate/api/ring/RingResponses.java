@@ -83,8 +83,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for a delete. For a counter or set, the receipt's value count is 1 if
-     * part of the counter or set survived the delete, and 0 otherwise.
+     * The response header for a delete. It includes a receipt, the report of the quorum operation.
+     * For a counter or set, the receipt's {@code values} field is 1 if part of the counter or set
+     * survived the delete, and 0 otherwise.
      */
     ResponseHeader ofDelete(RingRequestOptions options, RingReply.Done done) {
         var receipt = receipt(done.receipt()).toBuilder();

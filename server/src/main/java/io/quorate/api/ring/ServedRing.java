@@ -62,7 +62,10 @@ public record ServedRing(
                 || (now.condition() != ReplicaCondition.OUTSIDE && now.ring().joining().isEmpty());
     }
 
-    /** Throws a gRPC error unless this node is a replica whose data is complete enough to save. */
+    /**
+     * Throws a gRPC error unless this node is a replica whose data is complete enough to serve a
+     * snapshot of the keyspace.
+     */
     public void checkGivesSnapshots() {
         if (status.get().condition().givesSnapshots()) return;
         throw ApiError.TOO_FEW_REPLICAS.notDone(

@@ -62,7 +62,7 @@ public final class AuthService implements AuthGrpc.AsyncService {
         this.header = header;
     }
 
-    /** Issues a token. First tries to catch up with group 1, to see new passwords. */
+    /** Issues an auth token. First tries to catch up with group 1, to see new passwords. */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();

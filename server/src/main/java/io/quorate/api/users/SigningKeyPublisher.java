@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class SigningKeyPublisher {
 
-    /** The longest that a sign-in waits for the key that verifies its token to be published. */
+    /**
+     * How long a sign-in waits, at most, for this member to publish the public key with which other
+     * members verify its auth tokens.
+     */
     private static final long PUBLISH_SECONDS_MAX = 2;
 
     /** How often this member retries publishing its token-signing public key in the log. */

@@ -104,8 +104,9 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // A watch from revision 1 asks for the keyspace's whole history, so it passes the next
-        // check. So does a watch from a compacted revision, which the watch hub refuses later.
+        // Refuse a start revision that may belong to a deleted keyspace of the same name. Exempt
+        // revision 1, which asks for all changes of the current keyspace. Also exempt a compacted
+        // revision, which the watch hub refuses later.
         long from = request.getFromRevision();
         boolean isOfDeleted =
                 from > 1
