@@ -7,7 +7,10 @@ import io.quorate.core.engine.GroupId;
 
 import java.util.Optional;
 
-/** Tells the {@link Router} which calls of a partitioned keyspace one group cannot serve alone. */
+/**
+ * Tells the {@link Router} whether a call to a partitioned keyspace needs other groups than the one
+ * it was sent to, and how to serve such a call.
+ */
 public interface CallSplitter {
 
     /**

@@ -32,8 +32,9 @@ final class KeyspaceSelection {
     private boolean isMisrouted;
 
     /**
-     * Whether the call is misrouted and its latest request left the keyspace name empty. Such a
-     * request is refused, and the client is told to name the keyspace.
+     * Whether the client sent the call to group 1 although the selected keyspace is in another
+     * group, and left the keyspace name empty in its latest request. Such a request is refused, and
+     * the client is told to name the keyspace.
      */
     private boolean needsName;
 
@@ -62,8 +63,8 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Refuses a Java client that named no keyspace, although its user's home is outside group 1.
-     * That client routes its calls itself, and would keep sending them to group 1.
+     * Refuses a Java client that named no keyspace, although its user's home (default) keyspace is
+     * outside group 1. That client routes its calls itself, and would keep sending them to group 1.
      */
     Optional<StatusRuntimeException> whyMustBeNamed() {
         return needsName

@@ -169,7 +169,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         caller.ended(Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
     }
 
-    /** Ends the call. Tells the service in a later task, as it may be sending a response now. */
+    /**
+     * Ends the call. Notifies the service in a later event loop task, because the service may be
+     * sending a response right now.
+     */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
         requests = Collections.emptyIterator();

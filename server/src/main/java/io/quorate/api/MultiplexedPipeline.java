@@ -92,7 +92,10 @@ final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResp
         deliver();
     }
 
-    /** Drops the waiting batches. The service answers the earlier ones before the error is sent. */
+    /**
+     * Drops the queued request batches, and ends the call with {@code why}. The service first
+     * answers the batches that it has already received.
+     */
     void refuseRest(StatusRuntimeException why) {
         refusal = Optional.of(why);
         dropWaiting();

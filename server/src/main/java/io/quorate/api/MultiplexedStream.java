@@ -47,8 +47,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private static final int WAITING_BYTES_MAX = 8 << 20;
 
     /**
-     * The fixed overhead charged for each frame on top of its batch's size, in bytes. It accounts
-     * for the frame's memory and processing cost.
+     * The fixed overhead charged for each frame (a client's message for one pipeline), in bytes, on
+     * top of the size of the batch of operations in it. It accounts for the frame's memory and
+     * processing cost.
      */
     private static final int FRAME_BYTES = 128;
 
@@ -212,7 +213,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private void open(long id, PipelineRequestFrame.Open fields) {
         var metadata = new Metadata();
         metadata.merge(headers);
-        // If a header is repeated, the last value counts.
+        // The pipeline's own headers override the stream's, because the last value of a repeated
+        // header counts.
         if (fields.getGroup() != 0)
             metadata.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
         if (fields.getRedirect()) RedirectHeader.addTo(metadata);

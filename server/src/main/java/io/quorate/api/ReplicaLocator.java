@@ -41,7 +41,8 @@ public record ReplicaLocator(
 
     /**
      * The node to which to forward a call. That is the leader if one is known, so the call needs no
-     * second hop. A read stays in this node's site.
+     * second hop. For a read, however, a replica in this node's site is preferred to a leader in
+     * another site.
      */
     Optional<Member> forwardingTarget(GroupId group, ReplicaSet replicas, boolean isRead) {
         return reports.nodesByPreference(group, replicas).stream()

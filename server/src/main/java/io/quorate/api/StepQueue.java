@@ -5,8 +5,9 @@ import java.util.Collections;
 import java.util.Deque;
 
 /**
- * Runs the steps of one call in order. A step may pause the queue, as when it waits for a token to
- * be verified. Later steps then wait, and so do those of further requests. Runs on the event loop.
+ * Runs the dispatcher's steps for one call (authenticate, authorize and so on) in order. A step may
+ * pause the queue, for example while an auth token is verified. All later steps then wait,
+ * including those for the call's later request messages. Runs on the event loop.
  */
 final class StepQueue {
 

@@ -116,7 +116,10 @@ public final class AdminServices {
         return peerPorts;
     }
 
-    /** The members with their client addresses, or with those of one keyspace's etcd ports. */
+    /**
+     * The members with their client addresses. If {@code keyspace} is given, each address is
+     * instead the one at which the member serves etcd's API for that keyspace.
+     */
     public List<io.quorate.v1.Member> clientAddresses(Optional<String> keyspace) {
         return status.clientAddresses(keyspace);
     }

@@ -161,9 +161,9 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * The revision high-water mark above which a lost group must restart. A cluster that was
-     * created by an older release may have recorded no mark for the group, so it also uses a
-     * conservative estimate.
+     * The revision above which a lost group must restart: the high-water mark that group 1 has
+     * recorded. A cluster that was created by an older release may have recorded no mark for the
+     * group. In such a cluster, this method returns at least a conservative estimate.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();

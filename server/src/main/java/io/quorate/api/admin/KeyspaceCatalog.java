@@ -46,9 +46,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspace with this name, if group 1 must delete it because no single group of its own
-     * can. That is the case for a quorum keyspace, a partitioned keyspace, and a placed group that
-     * has lost its majority through member removals.
+     * The keyspace with this name, if it is one that group 1 must delete on its behalf: a quorum
+     * keyspace, a partitioned keyspace, or a keyspace whose placed group has lost its majority
+     * through member removals. None of these has a single working group that could delete it.
      */
     Optional<Keyspace> deletedByDirectory(String name) {
         Members cluster = group.engineView().members();

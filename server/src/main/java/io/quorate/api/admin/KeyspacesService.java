@@ -359,7 +359,10 @@ record KeyspacesService(
                             .formatted(name));
     }
 
-    /** Resolves the name of a keyspace in this group, or of one that {@code others} finds. */
+    /**
+     * Looks up a keyspace's id by name, and passes it to {@code then}. A name that this group does
+     * not have is looked up with the function {@code others}.
+     */
     private void resolveName(
             String name,
             Function<String, Optional<Keyspace>> others,

@@ -180,9 +180,9 @@ record LoadingService(
     }
 
     /**
-     * Whether the cluster version supports holding history against compaction, and keeping lease
-     * owners in a load. A new group raises its own cluster version only after its first election,
-     * so group 1's version is accepted too.
+     * Whether the cluster version supports two features: protecting old revisions from compaction,
+     * and keeping the owners of leases when a dump is loaded. A new group raises its own cluster
+     * version only after its first election, so group 1's version is accepted too.
      */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())
@@ -190,8 +190,9 @@ record LoadingService(
     }
 
     /**
-     * Allows a dump only if its revision is still available (not compacted, or kept by a history
-     * hold) or is 0, meaning the latest. A keyspace that is being loaded skips this check.
+     * Allows a dump only at revision 0, meaning the latest, or at a revision that is still
+     * readable. A revision is readable if it is not compacted, or if a history hold protects it
+     * from compaction. The revision is not checked while a dump is being loaded into the group.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {

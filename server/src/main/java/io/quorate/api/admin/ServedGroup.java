@@ -41,8 +41,8 @@ public record ServedGroup(
         Supplier<Condition> condition) {
 
     /**
-     * The replica's problems. {@code health} names only the worst one, so the flags report two
-     * problems that it could hide.
+     * The replica's problems. {@code health} names only the worst one, so {@code isCorrupt} and
+     * {@code isDormant} report their problems even when there is a worse one.
      *
      * @param isDormant whether the replica's store could not be opened
      */

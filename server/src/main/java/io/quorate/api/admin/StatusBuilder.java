@@ -80,8 +80,9 @@ record StatusBuilder(
     }
 
     /**
-     * The status for a tenant. It omits the shared journal's size and fsync time, and group 1's
-     * store size, which would reveal other tenants' load.
+     * The status for a tenant (a user who has a home keyspace and lacks the observe right). It
+     * omits the shared journal's size and fsync time, and group 1's store size, which would reveal
+     * other tenants' load.
      */
     StatusResponse forTenant(StatusResponse status) {
         StatusResponse.Builder own = status.toBuilder().clearJournalBytes().clearJournalSyncUs();

@@ -54,7 +54,7 @@ public final class InternalClient implements AutoCloseable {
     /** The browser's address, used in the audit log and to throttle wrong passwords. */
     private final InetAddress address;
 
-    /** The browser's token or API key; empty while authentication is off. */
+    /** The browser's auth token or API key; empty while authentication is off. */
     private final Optional<String> secret;
 
     /**
@@ -87,15 +87,15 @@ public final class InternalClient implements AutoCloseable {
 
     /**
      * A copy of this client that acts for a browser, with the browser's address and secret. The
-     * secret is a token or an API key, and is empty only for a sign-in. Calls to other members go
-     * through this node, which forwards them without the secret. So the secret never leaves this
-     * machine.
+     * secret is an auth token or an API key, and is empty only for a sign-in. Calls to other
+     * members go through this node, which forwards them without the secret. So the secret never
+     * leaves this machine.
      */
     public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
         return new InternalClient(this, browser, secret.orElse(""));
     }
 
-    /** Signs a user in with a password, and returns the token. */
+    /** Signs a user in with a password, and returns the user's auth token. */
     public CompletionStage<String> signIn(String user, String password) {
         var request = SignInRequest.newBuilder().setUser(user).setPassword(password).build();
         return call(

@@ -39,7 +39,10 @@ public record InternalKeyReader(InternalClient client) {
     /** The most keyspaces that the console lists. */
     private static final int KEYSPACES_MAX = 200;
 
-    /** How many bytes of a value the console shows, so that reading a history stays cheap. */
+    /**
+     * The most bytes of a value that the console shows. The limit keeps it cheap to show many old
+     * versions of a key.
+     */
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
     /** How many versions of a key's history are shown. */

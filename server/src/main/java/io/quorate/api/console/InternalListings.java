@@ -86,7 +86,10 @@ public record InternalListings(InternalClient client) {
                 .end();
     }
 
-    /** The locks and elections among the first keys of a prefix, each with its holder. */
+    /**
+     * Lists locks and elections as JSON, each with its holder. Searches only the first {@link
+     * #SEARCHED_KEYS_MAX} keys under the prefix.
+     */
     public CompletionStage<String> locks(String keyspace, Bytes prefix, ReadLevel level) {
         var request =
                 InternalKeyReader.keysUnder(keyspace, prefix, level).setLimit(SEARCHED_KEYS_MAX);

@@ -53,7 +53,10 @@ public record MemberStatus(StatusResponse status) {
         json.endList();
     }
 
-    /** How far a member's clock is ahead; NaN if that is unknown. */
+    /**
+     * How far a member's clock is ahead of the median of all members' clocks, in milliseconds; NaN
+     * if that is unknown.
+     */
     private static double clockMillis(Member of) {
         return of.hasClock() ? of.getClock().getOffsetMicros() / 1e3 : Double.NaN;
     }

@@ -43,7 +43,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /** The timeout for connecting to the leader. After it, the call fails without any effect. */
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
-    /** How long a stream's client may read nothing while the response budget is used up. */
+    /**
+     * How long the client of a read-only stream may read nothing before the stream is ended. The
+     * stream is ended only if the node's memory budget for responses is used up.
+     */
     private static final long STALL_MILLIS_MAX = 500;
 
     /**

@@ -123,7 +123,10 @@ public final class Forwarder {
         return call;
     }
 
-    /** Ends the streams to the leader of a group that this node no longer holds. */
+    /**
+     * Ends the streams that this node forwards to a group's leader. Called when this node no longer
+     * holds that group.
+     */
     public void endStreamsToLeaderOf(GroupId group) {
         endStreams(
                 route ->

@@ -68,8 +68,9 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The revision that created a keyspace of group 1, where earlier revisions may belong to a
-     * deleted keyspace of the same name. It is 0 in other groups, which hold only one keyspace.
+     * The revision at which the named keyspace was created in group 1. Earlier revisions of group 1
+     * may belong to a deleted keyspace of the same name. Returns 0 in any other group, because such
+     * a group holds only one keyspace.
      */
     public long createdRevision(String name) {
         if (!failures.group().isFirst()) return 0;
@@ -150,7 +151,8 @@ public record KeyspaceResolver(
     /**
      * Runs a task once this node has applied every entry committed so far in group 1.
      *
-     * @param then runs with the call's permit. It may throw a gRPC error, which fails the call
+     * @param then runs in the call's gRPC context, which holds the caller's permissions. It may
+     *     throw a gRPC error, which fails the call
      */
     public void catchUp(StreamObserver<?> call, Runnable then) {
         Runnable inCall = Context.current().wrap(then);

@@ -61,9 +61,10 @@ public record ViewReads(
     }
 
     /**
-     * Opens a new view (snapshot of the store) at the same revision, for a paused read whose view
-     * was closed. This ignores the limit on open views, because a read that has begun should not
-     * fail. It needs no leader, because this node has applied the revision.
+     * Opens a new view (snapshot of the store) for a paused read whose view was closed, so that the
+     * read can continue at its original revision. This ignores the limit on open views, because a
+     * read that has begun should not fail. It needs no leader, because this node has applied the
+     * revision.
      *
      * @param then called on the event loop; must {@link #close close} the view
      */

@@ -156,8 +156,9 @@ final class PortServices {
     }
 
     /**
-     * Applies the limits for unauthenticated callers to etcd's API and to the multiplexer. Both
-     * read a request before the dispatcher authenticates its caller.
+     * Applies the limits for unauthenticated callers to etcd's API and to {@code MultiplexService},
+     * which carries many pipelines over one stream. Both read a request before the dispatcher
+     * authenticates its caller.
      */
     private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {
         return new UnauthenticatedLimiter(

@@ -102,8 +102,9 @@ final class MergedCalls {
 
     /**
      * Adds up the partitions' descriptions. The header's revision is the sum of all their
-     * revisions. An older client's cache reads it as the revision of the cache's own partition, and
-     * a lower value could make the cache believe too early that it has caught up.
+     * revisions. An older client's cache mistakes that sum for the revision of the one partition
+     * that it caches. A value below that partition's revision could make the cache believe too
+     * early that it has caught up.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {

@@ -27,12 +27,12 @@ final class MergedWatch {
     private final PartitionedKeyspace keyspace;
     private final WatchRequest request;
 
-    /** The revision up to which the client has all changes of each partition. */
+    /** For each partition, the revision up to which all changes have been sent to the client. */
     private final SortedMap<GroupId, Long> through = new TreeMap<>();
 
     /**
-     * The partitions that have responded in the current round. The set is cleared once every
-     * partition has responded.
+     * The partitions whose watches have sent a response since this set was last cleared. It is
+     * cleared whenever it contains every watched partition.
      */
     private final Set<GroupId> heard = new HashSet<>();
 
@@ -90,14 +90,19 @@ final class MergedWatch {
                                 response -> pass(group, response)));
     }
 
-    /** A response without events says that the watch is current, so it needs all partitions. */
+    /**
+     * Relays one partition's response to the client, with a resume token for all partitions. May
+     * drop a response without events, which the client would take to mean that every partition is
+     * up to date.
+     */
     private void pass(GroupId group, WatchResponse response) {
         through.put(group, response.getThrough());
         boolean isMark = !hadEvents.remove(group) && response.getEventsCount() == 0;
         if (response.getEventsCount() > 0) hadEvents.add(group);
         heard.add(group);
-        // A progress notification (a response without events) tells the client that the whole
-        // watch is up to date. So drop it unless every partition has responded in this round.
+        // A progress notification (a response without events) tells the client that the whole watch
+        // is up to date. So drop it unless every partition has responded since the set `heard` was
+        // last cleared.
         if (heard.size() == through.size()) heard.clear();
         else if (isMark) return;
         WatchResponse.Builder next = response.toBuilder();

@@ -32,7 +32,8 @@ import java.util.function.Consumer;
 final class OldClientCalls {
 
     /**
-     * The delay before a get is retried, if the replica has not yet applied the skip to revision 1.
+     * The delay before an old client's get is retried. The get first advances a never-written
+     * partition from revision 0 to 1, and is retried until the replica has applied that change.
      */
     private static final long RETRY_MILLIS = 25;
 
@@ -77,8 +78,8 @@ final class OldClientCalls {
     /**
      * Serves a get so that its response has a revision above 0, because an old kvctl takes revision
      * 0 to mean an empty keyspace. Faking the revision would make a later watch miss a change. So a
-     * partition that was never written is really advanced to revision 1. That skip has no effect if
-     * a write comes first.
+     * partition that was never written is really advanced to revision 1. The request to advance it
+     * has no effect if a write comes first.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
         var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();

@@ -20,8 +20,8 @@ final class PartRequests {
     private final PartitionedKeyspace keyspace;
 
     /**
-     * The revision at which to read each partition, from the client's token; empty to read the
-     * latest state.
+     * The revision at which to read each partition, from the {@code revisions} token that the
+     * client copied from an earlier response; empty to read the latest state.
      */
     private final SortedMap<GroupId, Long> given;
 

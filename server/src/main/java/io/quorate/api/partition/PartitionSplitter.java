@@ -67,7 +67,8 @@ public final class PartitionSplitter implements CallSplitter {
     /**
      * How to serve one call.
      *
-     * @param chargedTo the group whose share of the budgets the call uses
+     * @param chargedTo the group to which the call is charged in the node's limits on merge memory
+     *     and on outstanding per-partition requests
      */
     private record Plan<A>(GroupId chargedTo, Consumer<SplitCall<A>> serve) {}
 

@@ -44,7 +44,7 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
                 group.value() - first.value(), partitioner.count(), partitioner.depth(), false);
     }
 
-    /** The context for one partition's part of a call. */
+    /** The {@code RequestContext} with which a call's request is sent on to a single partition. */
     static RequestContext.Builder inPartition(RequestContext whole) {
         return whole.toBuilder().setInPartition(true).clearRevisions();
     }
@@ -61,7 +61,7 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
                 .setEpoch(epoch);
     }
 
-    /** The header of a read, from the headers of its parts. */
+    /** The response header of a read across partitions, built from each partition's header. */
     ResponseHeader headerOfRead(RequestContext asked, List<ResponseHeader> parts) {
         long epoch = parts.stream().mapToLong(ResponseHeader::getEpoch).max().orElse(0);
         SortedMap<GroupId, Long> revisions = revisions(parts);
@@ -106,12 +106,18 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
         return revisions;
     }
 
-    /** The token that names a revision for each of these partitions. */
+    /**
+     * Encodes one revision per partition as the {@code revisions} token of a response header. With
+     * that token, a client can later read at these revisions, or start a watch after them.
+     */
     ByteString token(long epoch, SortedMap<GroupId, Long> revisions) {
         return read(ByteString.EMPTY).afterReads(epoch, revisions);
     }
 
-    /** The revisions that a token names for these groups. Throws a gRPC error if it lacks one. */
+    /**
+     * Decodes these groups' revisions from a client's {@code revisions} token, which holds one
+     * revision per partition. Throws a gRPC error if the token has none for one of the groups.
+     */
     SortedMap<GroupId, Long> revisionsIn(ByteString token, List<GroupId> groups) {
         SortedMap<GroupId, Long> revisions = read(token).reads();
         if (!revisions.keySet().containsAll(groups))

@@ -114,7 +114,10 @@ final class SplitCall<A> {
                 new Part<>(each, client::isReady, this::complete, this::fail));
     }
 
-    /** Reads all responses of a part, and then runs {@code then}. */
+    /**
+     * Sends a request to one group, passes every response to {@code each}, and then runs {@code
+     * then}.
+     */
     <Q, R> void read(
             GroupId group,
             MethodDescriptor<Q, R> method,
