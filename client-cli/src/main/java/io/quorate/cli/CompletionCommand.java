@@ -39,8 +39,9 @@ final class CompletionCommand extends KvctlCommand {
     }
 
     /**
-     * Wraps the bash script for zsh, which can use bash's completions. The first line lets zsh
-     * autoload it as {@code _kvctl}, and the last handles the completion that triggered the load.
+     * Wraps the bash script for zsh, which can use bash's completions. The added first line lets
+     * zsh autoload the script as {@code _kvctl} when the user first presses Tab. The added last
+     * line answers that first Tab.
      */
     private static String forZsh(String script) {
         return "#compdef kvctl\n"

@@ -77,7 +77,7 @@ public final class AccessControl {
 
     /**
      * Rate-limits a user's sign-outs and password changes. These calls need no permission, yet each
-     * costs a log entry in every group and a flush in group 1.
+     * costs a log entry in every group, and a flush of group 1's store to disk.
      */
     final AttemptLimiter ownChanges =
             new AttemptLimiter("sign-outs and new passwords of this user", System::nanoTime);
@@ -140,8 +140,8 @@ public final class AccessControl {
 
     /**
      * Begins the authorization of one call. Calls get an authorizer even while authentication is
-     * off, because it may be turned on before they end. Throws a gRPC error if a client sends the
-     * caller header, which only forwarding members may set.
+     * off, because it may be turned on before they end. Throws a gRPC error if a client sends a
+     * {@link CallerHeader}, which a member adds to a forwarded call to name the original caller.
      */
     public CallAuthorizer authorizer(
             Port port, AccessPolicy policy, GroupId group, RemoteEnd remote, Metadata headers) {
@@ -187,7 +187,10 @@ public final class AccessControl {
         return authenticator.known(authorization, remote).flatMap(authenticator::user);
     }
 
-    /** Verifies a token that is new to this node, and caches it for {@link #isUnauthenticated}. */
+    /**
+     * Verifies an auth token that this node has not seen before, and caches the result for {@link
+     * #isUnauthenticated}.
+     */
     public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
         RemoteEnd remote = RemoteEnd.of(call);
         authenticator.read(
@@ -233,8 +236,8 @@ public final class AccessControl {
     }
 
     /**
-     * Checks the permissions of open streams again. All streams are checked if the rights have
-     * changed. Streams with an expired token are also checked, once a second.
+     * Authorizes open streams again: all of them if the rights have changed, and otherwise, once a
+     * second, those whose credential has expired.
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
@@ -310,8 +313,8 @@ public final class AccessControl {
 
     /**
      * Whether this node keeps up with group 1, which holds the users. The node must know the
-     * group's leader, and must have applied the log up to the commit index that it saw when this
-     * method last returned true.
+     * group's leader, and must have applied the log up to {@code awaitedIndex}. Each time that
+     * holds, this method moves {@code awaitedIndex} on to the current commit index.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

@@ -39,7 +39,7 @@ final class Authenticator {
     private final Map<String, User> byName = new HashMap<>();
     private final Map<String, KeyOfUser> byApiKey = new HashMap<>();
 
-    /** Caches verified API keys, to avoid a hash per call. Invalid keys cannot make it grow. */
+    /** Caches verified API keys, to avoid a hash per call. Invalid keys are not cached. */
     private final Map<String, Credential> usedApiKeys = new HashMap<>();
 
     Authenticator(KnownRights known, RightsSync sync, Tokens tokens, InstantSource clock) {
@@ -161,9 +161,10 @@ final class Authenticator {
                 boolean isRevoked =
                         !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
                 Optional<Caller> named = user.map(byName::get).map(User::caller);
-                // If any user has a home keyspace, refuse a certificate that names no known user.
-                // Otherwise a tenant with the wrong certificate would be treated as anonymous, and
-                // would use the default keyspace instead of its own.
+                // If any user has a home keyspace (the one used when its requests name none),
+                // refuse a certificate that names no known user. Otherwise such a user with the
+                // wrong certificate would be treated as anonymous, and would use the default
+                // keyspace instead of its own.
                 if (isRevoked || (named.isEmpty() && hasHomes)) yield Optional.empty();
                 yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }

@@ -116,8 +116,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the call has a credential, and this member is too new to know whether authentication
-     * is on. It must then catch up with the leader, or it might wrongly ignore the credential.
+     * Whether the call has an authorization header, and this node has not caught up with group 1's
+     * leader since it started. The node may then not know that authentication is on, so it must
+     * catch up first, or it might wrongly ignore the header.
      */
     private boolean mayMissUsers(Metadata headers) {
         return !node.sync().hasCaughtUp() && headers.containsKey(AuthorizationHeader.KEY);
@@ -192,7 +193,7 @@ public final class CallAuthorizer {
             node.calls.anonymousRequest();
     }
 
-    /** The caller's user name, if known. A deleted user appears as its number. */
+    /** The caller's user name, if known. For a deleted user, "#" followed by the user's id. */
     Optional<String> userName() {
         if (isIdentified) return permit.caller().map(this::nameOf);
         boolean isByCertificate =
@@ -246,9 +247,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Open mode gives root's rights to anonymous callers only. If this node is configured to
-        // reject anonymous callers, refuse to enable open mode: nobody could then sign in or add a
-        // user.
+        // Enabling authentication with the "open" flag gives the root role to anonymous callers, so
+        // that they can set up the users. Refuse that if this node is configured to reject
+        // anonymous callers: nobody could then sign in or add a user.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());

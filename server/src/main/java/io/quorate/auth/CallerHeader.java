@@ -21,8 +21,9 @@ public record CallerHeader(Caller caller, String address) {
             Metadata.Key.of("quorate-caller", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The header's format: user id, credential generation and client address. For a single sign-on
-     * user, the name (in hex) and the roles follow.
+     * The header's format: the user's id, the user's generation (a counter that grows when one of
+     * its credentials is revoked), and the client's address. For a single sign-on user, the name
+     * (in hex) and the roles follow.
      */
     private static final Pattern FORM =
             Pattern.compile(

@@ -18,8 +18,9 @@ sealed interface Credential {
     record Invalid() implements Credential {}
 
     /**
-     * A verified certificate naming a user. If that user is unknown, the caller is anonymous,
-     * unless some user has a home keyspace: then the certificate is refused.
+     * A verified certificate naming a user. If that user is unknown, the caller is anonymous. But
+     * if any user has a home keyspace (its own default keyspace), a certificate of an unknown user
+     * is refused, so that a wrong certificate cannot send requests to the wrong keyspace.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 

@@ -30,7 +30,10 @@ public final class KnownRights {
 
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
 
-    /** A directory's keyspaces, by name and by id. */
+    /**
+     * The keyspaces listed in a {@link Directory}, the cluster's record of which group or ring
+     * holds each keyspace. They are indexed by name and by id.
+     */
     private record Index(
             Directory directory,
             Map<String, SelectedKeyspace> byName,
@@ -63,7 +66,9 @@ public final class KnownRights {
 
     private Optional<NodeReports> reports = Optional.empty();
 
-    /** {@code directory} gives the newest keyspace directory that this node has seen. */
+    /**
+     * {@code directory} gives this node's newest record of which group or ring holds each keyspace.
+     */
     KnownRights(Supplier<Directory> directory) {
         this.directory = directory;
     }
@@ -174,9 +179,9 @@ public final class KnownRights {
     }
 
     /**
-     * The keyspace index, rebuilt whenever the directory changes. It uses the newest directory that
-     * this node has seen, because the local replica of group 1 may lag and still list a deleted
-     * group.
+     * The keyspaces by name and by id. The index is rebuilt whenever the {@link Directory}, the
+     * record of where each keyspace lives, changes. It uses the newest directory that this node has
+     * seen, because the local replica of group 1 may lag and still list a deleted group.
      */
     @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
     private Index index() {

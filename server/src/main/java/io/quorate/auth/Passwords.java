@@ -47,7 +47,7 @@ public final class Passwords {
      */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** The number of pending checks per client network. */
+    /** The number of pending password checks per client IPv4 address or IPv6 /64 prefix. */
     private final Map<String, Integer> waiting = new HashMap<>();
 
     /** The callers waiting for each password check. Identical sign-ins share one slow hash. */

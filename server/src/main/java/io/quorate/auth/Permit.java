@@ -35,7 +35,8 @@ import java.util.function.Predicate;
 public final class Permit {
 
     /**
-     * Authorizing a lease revocation checks at most this many keys, as it runs on the event loop.
+     * The most keys of a lease whose permissions are checked when a user revokes the lease. The
+     * check runs on the event loop, so it must be short.
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 

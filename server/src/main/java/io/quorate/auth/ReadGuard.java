@@ -22,7 +22,10 @@ public interface ReadGuard {
         return Optional.empty();
     }
 
-    /** Whether the read may be served. If not, this method tells the caller why. */
+    /**
+     * Whether the read may be served: the caller has the right to read, and the keyspace is not
+     * being restored or imported. If not, this method tells the caller why.
+     */
     default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
         if (!allows(state, keyspace, caller)) return false;
         if (state.loading().isPresent()) caller.refused(KeyspaceErrors.loading());

@@ -123,9 +123,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether the user has write permission on any key, as needed to skip a group's revisions. In
-     * group 1, a tenant (a user with a home keyspace) is refused unless it may see the default
-     * keyspace, whose revisions would change too.
+     * Whether the user may write at least one key. The {@code SkipRevisions} call, which raises a
+     * group's revision, requires that. In group 1, a user with a home keyspace must also be allowed
+     * to see the default keyspace, because that keyspace's revision would rise too.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);

@@ -10,7 +10,10 @@ import java.util.stream.Gatherers;
 /** Runs many blocking calls concurrently, for commands that need one call per key. */
 public final class ConcurrentCalls {
 
-    /** The most concurrent calls: enough to share fsyncs, but not enough to overload a member. */
+    /**
+     * The limit on concurrent calls. It is high enough that a member can commit many writes with
+     * one fsync, and low enough not to overload the member.
+     */
     private static final int CALLS_MAX = 64;
 
     private ConcurrentCalls() {}

@@ -63,7 +63,10 @@ public final class BenchCommand extends Subcommand {
     private static final int SECONDS_MAX = 24 * 3600;
     private static final int LOAD_CLIENTS = 256;
 
-    /** How many clients load the keys with --pipeline: enough for batches to form. */
+    /**
+     * With {@code --pipeline}: how many simulated clients put the initial keys. It takes this many
+     * for the puts to be sent in batches.
+     */
     private static final int LOAD_CLIENTS_PIPELINED = 4_096;
 
     enum Verb {

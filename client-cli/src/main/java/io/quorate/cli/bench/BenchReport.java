@@ -23,7 +23,7 @@ public record BenchReport(long nanos, Histogram latencies, SortedMap<String, Lon
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 
-    /** Passes on the latencies that kvctl shows, in milliseconds, each with its name. */
+    /** Calls {@code action} with the name and milliseconds of each percentile that kvctl shows. */
     void forEachLatency(ObjDoubleConsumer<String> action) {
         action.accept("p50", millisAt(50));
         action.accept("p90", millisAt(90));

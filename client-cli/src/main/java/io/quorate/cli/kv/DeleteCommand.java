@@ -191,7 +191,8 @@ public final class DeleteCommand extends WriteCommand {
                 if (end.equals(range.end())) return chunk.header();
                 start = end;
             } catch (KvException why) {
-                // If the values make a chunk too large, retry with fewer keys.
+                // If the stored values of the chunk's keys exceed the size limit of one delete,
+                // retry with fewer keys.
                 if (why.reason() != Reason.TOO_LARGE || keys == 1) throw why;
                 keys = Math.max(1, keys / 4);
             }

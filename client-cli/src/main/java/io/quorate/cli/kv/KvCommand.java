@@ -108,7 +108,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
                             + " --max-staleness");
         }
         Session open = orUsageError(() -> session.open(client));
-        // The session is saved after a failure too. A save error does not hide that failure.
+        // Save the session file even if the command fails. If the save fails too, the command's
+        // exception is still the one thrown.
         try (Closeable _ = () -> session.save(open)) {
             return run(open);
         }

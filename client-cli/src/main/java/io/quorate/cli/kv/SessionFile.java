@@ -108,8 +108,8 @@ final class SessionFile {
     }
 
     /**
-     * Merges the file's token into the session. Returns true if the file already contains the
-     * merged token, so that it need not be rewritten.
+     * Merges the session token saved in the file into {@code session}. Returns true if the merged
+     * token equals the saved one, so that the file need not be rewritten.
      */
     private static boolean isSaved(Session session, Path path) throws IOException {
         Token there = read(path);

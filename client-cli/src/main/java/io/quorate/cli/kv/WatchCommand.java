@@ -241,7 +241,10 @@ public final class WatchCommand extends Subcommand {
         token.ifPresent(resumeToken -> json.field("token", resumeToken.toString()));
     }
 
-    /** Prints a line that is not a change: {@code reset} or {@code live}. */
+    /**
+     * Prints a marker line of {@code --coalesce}: {@code reset} before a listing of the current
+     * keys, or {@code live} after the listing, when changes follow again.
+     */
     private void printMark(String type, long revision, String node) throws IOException {
         print(
                 revision + "\t" + type.toUpperCase(Locale.ROOT),

@@ -70,8 +70,8 @@ final class MemberListCommand extends Subcommand {
             return ExitCode.DONE;
         }
         Table table = table(best);
-        // Unless asked for, omit the LIVENESS column when the output is not a terminal: scripts
-        // expect the peer address in the last column.
+        // Show the LIVENESS column only on a terminal, or if the user asked for that column.
+        // Scripts expect the peer address in the last column.
         if (showsLiveness || streams().outIsTerminal()) {
             var cells = best.members().stream().map(Peer::liveness).map(Text::lowerCase).toList();
             table.addColumn("LIVENESS", cells);

@@ -83,8 +83,8 @@ public record ClusterHealth(
      * @throws KvException if no majority confirms one
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // Describing a keyspace is a linearizable read too, and does not require a key that is
-        // stored in the keyspace's group.
+        // To learn the revision, describe the keyspace. Like a get, that is a linearizable read,
+        // but it needs no key that belongs to the keyspace's group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);

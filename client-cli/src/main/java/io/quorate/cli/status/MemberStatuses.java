@@ -209,7 +209,10 @@ public record MemberStatuses(List<Row> rows) {
         return rows.stream().flatMap(one -> one.status().stream()).toList();
     }
 
-    /** The status of the newest leader or, if no leader answered, of the most advanced member. */
+    /**
+     * The status of the leader with the highest term. If no leader answered, the status of the
+     * member with the highest term, and among those the highest commit index.
+     */
     public Optional<MemberStatus> mostUpToDate() {
         return statuses().stream().max(PROGRESS);
     }

@@ -20,7 +20,10 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     /** The most groups to show: what fits on a small terminal, below the members. */
     private static final int ROWS_MAX = 12;
 
-    /** Builds the next refresh from newer group views, with rates over the elapsed seconds. */
+    /**
+     * The table for the next screen refresh. {@code later} has the groups' new statuses, and {@code
+     * seconds} is the time since this table, over which the rates are computed.
+     */
     TopGroups next(List<GroupView> later, double seconds) {
         return new TopGroups(later, TopView.rates(applied(groups), applied(later), seconds));
     }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /** Sends several operations of one client without awaiting responses. Owned by one thread. */
 final class BurstClient {
 
-    /** The prefix of the keys that pipelines use, one for each client. */
+    /** The key prefix for pipelined operations. Each client has one key under this prefix. */
     static final String PIPELINED = "pipelined/";
 
     /** The prefix of keys that are written only once, so that no overwrite hides a lost write. */

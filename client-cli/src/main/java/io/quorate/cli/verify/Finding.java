@@ -41,7 +41,8 @@ public record Finding(String checker, Verdict verdict) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // Use revisions as hints for the linearizability search only if their order is valid.
+            // The operations' revisions suggest an order, which speeds up the linearizability
+            // search. Use them only if they have passed the check of revision order.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)

@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.random.RandomGenerator;
 
 /**
- * Names the lists of a run. After a fixed number of appends, a list is replaced by a new one.
- * Otherwise reads, which return a whole list, would get ever slower. Thread-safe.
+ * Chooses the names of the lists that a workload's clients read and append to. After a fixed number
+ * of appends, a list is replaced by a new one. Otherwise reads, which return a whole list, would
+ * get ever slower. Thread-safe.
  */
 final class ListNames {
 

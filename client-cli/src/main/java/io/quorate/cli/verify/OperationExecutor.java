@@ -65,7 +65,10 @@ final class OperationExecutor {
         }
     }
 
-    /** The outcome of an operation that threw. It is unknown for a write whose reply was lost. */
+    /**
+     * The outcome to record for an operation that threw: failed, or unknown if it is a write that
+     * may have taken effect.
+     */
     static Outcome outcome(Invocation invocation, KvException why) {
         return switch (why.outcome()) {
             case NOT_DONE -> new Outcome.Fail();

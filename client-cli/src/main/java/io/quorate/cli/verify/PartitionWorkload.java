@@ -53,7 +53,10 @@ public final class PartitionWorkload implements AutoCloseable {
     private final Queue<Anomaly> disorders = new ConcurrentLinkedQueue<>();
     private final AtomicLong ranges = new AtomicLong();
 
-    /** Begins the watch. The keyspace must be empty, and nobody else may write to it. */
+    /**
+     * Creates the workload, and starts a watch of the whole keyspace. The keyspace must be empty,
+     * and nobody else may write to it.
+     */
     public PartitionWorkload(KvClient any, String keyspace, List<String> addresses, int keys) {
         this.client =
                 any.with(any.options().withConsistency(Consistency.LINEARIZABLE))

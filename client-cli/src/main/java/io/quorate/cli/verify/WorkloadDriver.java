@@ -60,7 +60,7 @@ public abstract class WorkloadDriver<R> {
         isStopped = true;
     }
 
-    /** How many times a workload client's step threw a {@link KvException}. */
+    /** How many times the task that each client runs in a loop threw a {@link KvException}. */
     long failures() {
         return failures.get();
     }

@@ -90,11 +90,14 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         this(client, settings, () -> {});
     }
 
-    /** Creates a run in which each client calls {@code pace}, which may block, before each step. */
+    /**
+     * Creates a run in which each client calls {@code pace} before each request or batch of related
+     * requests. {@code pace} may block, to slow the clients down.
+     */
     public WorkloadRun(KvClient client, Settings settings, Runnable pace) {
         super(client.with(client.options().withConsistency(Consistency.LINEARIZABLE)), settings);
         this.pace = pace;
-        // Fewer lists than registers, so that several clients append to the same list.
+        // Use half as many lists as plain keys, so that several clients append to one list.
         this.lists = new ListNames(Math.max(1, settings.keys() / 2));
     }
 
@@ -252,7 +255,7 @@ public final class WorkloadRun extends WorkloadDriver<History> {
             scenarios.add(new LockClient(number, client, executor, recorder)::lockAndWrite);
             scenarios.add(bursts::createExactlyOnce);
             scenarios.add(bursts::pipelineExactlyOnce);
-            // Each client starts at a different scenario.
+            // Each client takes these scenarios in turn, but starts at a different one.
             Collections.rotate(scenarios, -number);
         }
 

@@ -68,7 +68,10 @@ final class SubjectWriter {
     /** The most bytes of names and keys in an audit line. Two keys of maximum size fit. */
     private static final int BYTES_MAX = 32 << 10;
 
-    /** The bytes charged per field or list element, so that many empty ones are limited too. */
+    /**
+     * What each field or list element counts toward an audit line's size limit, on top of its
+     * content. Without this, a request with many empty elements could make a line of any length.
+     */
     private static final int FIELD_BYTES = 16;
 
     private final JsonGenerator json;

@@ -91,7 +91,10 @@ public final class CallUsage {
         }
     }
 
-    /** Releases the memory and the watch that the call has counted toward its user's limits. */
+    /**
+     * Called when the call ends. Stops counting the call's memory toward its user's limit. If the
+     * call is a watch, also lowers the user's count of open watches.
+     */
     public void ended() {
         synchronized (user) {
             if (isEnded) return;

@@ -6,7 +6,8 @@ package io.quorate.auth.limit;
  * @param requestsPerSecond each operation of a pipeline counts as a request
  * @param bytesPerSecond counts requests and responses together
  * @param watches open watches, including observers of elections
- * @param memoryPercent the user's share of the request budget, and of the response budget
+ * @param memoryPercent the percentage that one user may take of the node's memory for requests, and
+ *     of its memory for responses
  */
 public record UserLimits(
         long requestsPerSecond,

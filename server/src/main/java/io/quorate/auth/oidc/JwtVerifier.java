@@ -64,8 +64,8 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
                 | IllegalArgumentException
                 | ClassCastException
                 | NullPointerException malformed) {
-            // The JWT library throws the three unchecked exceptions for some fields of a wrong
-            // type.
+            // Besides ParseException, the JWT library throws the three unchecked exceptions caught
+            // above if certain fields of the token have the wrong type.
             return new Verdict.Forged("it is no signed JWT");
         }
     }

@@ -77,8 +77,8 @@ public record ProviderKeys(Map<String, JWK> byThumbprint, List<String> ignored) 
                     | IllegalStateException
                     | ClassCastException
                     | NullPointerException odd) {
-                // The JOSE library throws the four unchecked exceptions for a JSON field of a wrong
-                // type or value.
+                // The JOSE library throws the four unchecked exceptions caught above if a JSON
+                // field of the key has a wrong type or value.
                 ignored.add("key " + (i + 1) + ": " + odd.getMessage());
             }
         }
