@@ -362,7 +362,11 @@ final class Backup {
         throw new NotUpToDate();
     }
 
-    /** The status of the first member that answers for a group, and is not just joining it. */
+    /**
+     * A group's status, from the first member that answers and is already in the group's
+     * membership. If all members that answer are still joining the group, the status from one of
+     * those.
+     */
     private MemberStatus status(KvClient group) {
         List<KvException> failures = new ArrayList<>();
         Optional<MemberStatus> joining = Optional.empty();

@@ -172,8 +172,8 @@ abstract class BackupCheckCommand extends KvctlCommand {
     }
 
     /**
-     * The kvd flags that pass on {@code --restore-without-history}; empty if that option was not
-     * given.
+     * The kvd flags that forward kvctl's option {@code --restore-without-history} to kvd; empty if
+     * that option was not given.
      */
     final List<String> historyFlags() {
         return withoutHistory

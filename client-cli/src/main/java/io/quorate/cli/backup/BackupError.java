@@ -4,7 +4,11 @@ import io.quorate.cli.output.ExitCode;
 
 import java.io.IOException;
 
-/** Ends a command of {@code kvctl backup} with exit code 1 or 8. Other I/O errors end it with 5. */
+/**
+ * An error that ends a {@code kvctl backup} command with exit code 1 (not found, or refused) or 8
+ * (a check could not decide whether the backup is restorable). Any other {@code IOException} gives
+ * exit code 5.
+ */
 final class BackupError extends IOException {
 
     private static final long serialVersionUID = 1L;

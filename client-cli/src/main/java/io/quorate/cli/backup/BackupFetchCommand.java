@@ -72,7 +72,7 @@ final class BackupFetchCommand extends KvctlCommand {
                                 .field("file", file.toString()));
     }
 
-    /** Returns the revision of group 1. */
+    /** Checks the backup's unencrypted copy {@code plain}, and returns its revision of group 1. */
     private static long check(Entry backup, Path plain) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(plain))) {
             return BackupFile.check(plain, in).get(Groups.FIRST).revision();

@@ -132,7 +132,10 @@ record BackupManifest(
                                                         entry.getKey(), Long.MAX_VALUE));
     }
 
-    /** Whether this backup is known to lack writes of an earlier one of its history. */
+    /**
+     * Whether this backup is known to lack writes that {@code earlier}, a backup of the same
+     * history (timeline), contains.
+     */
     boolean hasForkedFrom(BackupManifest earlier) {
         return history().equals(earlier.history())
                 && forks.stream().anyMatch(fork -> fork.contains(earlier.sequence));

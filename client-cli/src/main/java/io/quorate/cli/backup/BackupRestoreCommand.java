@@ -97,9 +97,10 @@ final class BackupRestoreCommand extends BackupCheckCommand {
     }
 
     /**
-     * The default for {@code --revision-floor}: the highest revision in the destination's backups
-     * of other histories, if it exceeds all revisions of this backup. Such a history may be an
-     * earlier restore, whose clients have already seen that revision.
+     * The default for {@code --revision-floor}, the highest revision that clients may have seen. It
+     * is the highest revision in the destination's backups of other histories (timelines), if that
+     * exceeds all revisions of the backup to restore. An earlier restore may have begun such a
+     * history, and served that revision to clients.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

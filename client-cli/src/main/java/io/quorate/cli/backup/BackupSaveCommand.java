@@ -196,9 +196,10 @@ final class BackupSaveCommand extends Subcommand {
 
     /**
      * Throws if the cluster began a new history (timeline) during the backup. The backup belongs to
-     * the current history if its revision is above that history's base revision, or if the
-     * histories are the same as {@code before} the backup. The second test is needed because the
-     * loss of a group starts a history without raising the revision.
+     * the current history if its revision is above the one at which that history began, or if the
+     * cluster's list of histories still equals {@code before}, the list from before the backup. The
+     * second test is needed because the loss of a group starts a history without raising the
+     * revision.
      */
     private static void requireInCurrentHistory(
             long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** The parameter DEST of {@code kvctl backup}. It runs a command's work on the backups there. */
+/**
+ * The parameter DEST of {@code kvctl backup}: the directory or S3 prefix that holds the backups.
+ * This class opens that destination, and runs a command's work on it.
+ */
 final class DestinationParameter {
 
     interface Work {

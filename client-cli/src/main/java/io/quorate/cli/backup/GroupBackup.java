@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
-     * The least speed at which a member is expected to hash and check its snapshot. The timeout of
-     * a snapshot grows by the time that this takes.
+     * The lowest expected speed at which a member hashes and checks its snapshot. The timeout for
+     * taking a snapshot is extended by the time that hashing and checking take at this speed.
      */
     private static final long CHECKED_BYTES_PER_SECOND = 16 << 20;
 

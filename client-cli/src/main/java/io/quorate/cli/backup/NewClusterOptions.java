@@ -79,7 +79,10 @@ final class NewClusterOptions {
         return tlsDirectory;
     }
 
-    /** The flags that every member has at every start, besides those that name the members. */
+    /**
+     * The kvd flags that all members of the new cluster need at every start, except the flags that
+     * list the members.
+     */
     List<String> sharedFlags() {
         List<String> flags = new ArrayList<>();
         name.ifPresent(given -> flags.addAll(List.of("--cluster-name", given)));

@@ -19,8 +19,9 @@ final class NewestBackup {
     private NewestBackup() {}
 
     /**
-     * Returns the last backup of the list. Empty if the backups come from unrelated or forked
-     * histories, or if the last one is ordered only by a timestamp that lies in the future.
+     * Returns the last backup of the list, if it is certainly the newest. Empty if the backups come
+     * from unrelated or forked histories (timelines). Also empty if the last of several backups has
+     * no manifest, so that only its timestamp orders it, and that timestamp lies in the future.
      *
      * @param backups oldest first, and at least one
      */
@@ -48,16 +49,17 @@ final class NewestBackup {
         return earlier.hasId() ? precedes(earlier, newest) : precedesWithoutId(earlier, newest);
     }
 
-    /** Whether the cluster has run with a release that gave histories no ids. */
+    /** Whether the backup's cluster ever ran an old release that had no history (timeline) ids. */
     private static boolean isUpgraded(BackupManifest backup) {
         return backup.lineage().isEmpty() || backup.lineage().getFirst().origin() == Origin.UPGRADE;
     }
 
     /**
-     * Whether {@code newest} descends from {@code earlier}. A backup of an ancestor history does
-     * not count if it was saved after the newest history's first backup, or if it has writes that a
-     * restore left out. Writes lost in a failover do not matter here, because the same cluster
-     * continued.
+     * Whether {@code newest} descends from {@code earlier}. If {@code earlier} is from an ancestor
+     * history (timeline), the answer is no in two cases: it was saved after the first backup of
+     * {@code newest}'s history, or it has writes that a restore left out. Writes lost in a failover
+     * (a promotion, a recovery, or the loss of a group or of replicas) do not matter here, because
+     * the same cluster continued.
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
         OptionalInt at = earlier.positionIn(newest.lineage());

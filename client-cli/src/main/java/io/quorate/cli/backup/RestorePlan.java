@@ -80,8 +80,8 @@ final class RestorePlan {
     }
 
     private List<String> machineFlags(Member member) {
-        // A hash of the flags in the default data directory's name keeps it distinct from the old
-        // node's directory, and from that of another restore.
+        // The default data directory's name includes a hash of the kvd flags, so that it differs
+        // from the old node's directory, and from the directory of another restore.
         String hash = HexFormat.of().toHexDigits(List.of(sharedFlags(), restoreFlags).hashCode());
         String data =
                 options.dataDirectory()

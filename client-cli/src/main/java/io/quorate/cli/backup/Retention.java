@@ -78,10 +78,12 @@ final class Retention {
     }
 
     /**
-     * Whether an entry belongs to an earlier history of this cluster, with only failovers since,
-     * and a later backup of that history supersedes it. That history's last backup never qualifies,
-     * because it may hold writes that the failover lost. No backup qualifies if the earlier history
-     * kept saving backups alongside the current one, because it is then a separate cluster.
+     * Whether a backup is from an earlier history (timeline) of this cluster, and is superseded by
+     * a later backup of that history. Every history since must have begun with a failover: a
+     * promotion, a recovery, or the loss of a group or of replicas. The earlier history's last
+     * backup never qualifies, because it may hold writes that the failover lost. No backup
+     * qualifies if the earlier history kept saving backups alongside the current history, because
+     * it is then a separate cluster.
      */
     private boolean isBeforeFailover(Entry entry) {
         List<History> lineage = cluster.histories();
@@ -179,8 +181,9 @@ final class Retention {
     }
 
     /**
-     * The entries to delete in order to keep {@code count} backups, up to and including {@code
-     * newest}: all older backups of this cluster, and its older leftovers of failed uploads.
+     * The entries to delete in order to keep {@code count} backups, of which {@code newest} is the
+     * last. These are this cluster's backups and leftovers of failed uploads that are older than
+     * the oldest backup to keep.
      */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();

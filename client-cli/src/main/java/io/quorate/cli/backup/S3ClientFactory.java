@@ -125,7 +125,10 @@ final class S3ClientFactory {
         return http.connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT).build();
     }
 
-    /** Names the proxy in a failure to connect, which would otherwise seem to be the server's. */
+    /**
+     * Adds the proxy's address to the message of a connection failure, which would otherwise seem
+     * to be the S3 server's fault.
+     */
     private final class ProxyNamer implements ExecutionInterceptor {
 
         @Override

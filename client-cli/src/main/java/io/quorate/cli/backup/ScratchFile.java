@@ -47,7 +47,10 @@ final class ScratchFile implements AutoCloseable {
         return in(0, Long.MAX_VALUE);
     }
 
-    /** Reads the bytes from {@code start} to before {@code end}. It need not be closed. */
+    /**
+     * A stream of the bytes from {@code start} up to, but not including, {@code end}. The stream
+     * need not be closed.
+     */
     InputStream in(long start, long end) {
         var range =
                 new InputStream() {

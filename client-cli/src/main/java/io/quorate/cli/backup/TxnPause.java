@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TxnPause implements AutoCloseable {
 
-    /** How long to wait for open cross-group transactions. It exceeds their prepare timeout. */
+    /**
+     * How long to wait for open cross-group transactions to finish. This is longer than the timeout
+     * of their prepare phase (two-phase commit).
+     */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(4);
 
     /**

@@ -94,9 +94,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Advises starting all nodes if more endpoints fail to answer than there are known absent
-     * nodes. An extra endpoint may be a recently added member that the survivors never heard of,
-     * and whose disk has later writes than theirs.
+     * Advises starting all nodes if the endpoints that do not answer outnumber the nodes known to
+     * be absent. Such an extra endpoint may be a recently added member that the surviving members
+     * never heard of, and that has later writes on its disk than they have.
      */
     static Optional<Step> startUnknownNodes(ClusterView cluster) {
         Facts facts = cluster.facts;

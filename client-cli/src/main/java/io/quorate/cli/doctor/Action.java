@@ -36,9 +36,9 @@ sealed interface Action {
     record StopClients(List<String> keyspaces) implements Action {}
 
     /**
-     * A marker in a step's list of actions: the actions after it restore the keys, and the operator
-     * must complete them. The cluster looks healthy even without those actions, so a later run of
-     * the doctor will not advise them again.
+     * A marker in a step's list of actions: the operator must complete the actions after it, which
+     * put a keyspace's keys back. The cluster looks healthy even without those actions, so a later
+     * run of the doctor will not advise them again.
      */
     record MustFinish() implements Action {}
 

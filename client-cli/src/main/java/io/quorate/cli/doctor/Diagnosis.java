@@ -92,7 +92,7 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                 .anyMatch(step -> !step.losses().isEmpty());
     }
 
-    /** The best step of each fault. */
+    /** The first (best) of the alternative remedies for each fault, without duplicates. */
     private List<Step> firstSteps() {
         return findings.stream()
                 .filter(Finding::isFault)

@@ -89,7 +89,10 @@ record Divisions(ClusterView cluster, GroupState group) {
                 .toList();
     }
 
-    /** Whether a state may differ only because its replicas have yet to apply the last entries. */
+    /**
+     * Whether the replicas {@code ids}, which share one state hash, may differ from the other
+     * replicas only because they have yet to apply the last log entries.
+     */
     private boolean mayStillChange(List<String> ids) {
         long last =
                 group.replicas().values().stream()
@@ -102,7 +105,8 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .max()
                         .orElseThrow();
         // A replica that has no entry of the latest term does not count as catching up: it may be
-        // waiting for a snapshot, which comes only after the operator has chosen a state.
+        // waiting for a snapshot, which is sent only after the operator has chosen which of the
+        // diverged states to keep.
         return ids.stream()
                 .map(group.replicas()::get)
                 .allMatch(

@@ -49,8 +49,8 @@ final class FactCollector {
     private static final int WAIT_FIFTHS = 3;
 
     /**
-     * The errors that prove that a node is running. {@code NOT_CONFIRMED} is one: a node returns it
-     * when it has no leader to confirm that the caller lacks a permission.
+     * The errors that prove that a node is running. They include {@code NOT_CONFIRMED}: a node
+     * returns that when the caller seems to lack a permission, but no leader can confirm this.
      */
     private static final Set<Reason> REFUSALS =
             EnumSet.of(
@@ -214,8 +214,9 @@ final class FactCollector {
 
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
-     * A node left in an earlier epoch rejects even a valid token, so rejected credentials count
-     * only if no member with a confirmed data directory has accepted them.
+     * A node left in an earlier epoch rejects even a valid auth token, so a rejection of the
+     * credentials is ignored if an established member has accepted them. A member is established
+     * unless its data directory is new and still awaits the other members' acceptance.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -152,8 +152,8 @@ final class GroupState {
     }
 
     /**
-     * Whether the running voters were all added later, and have not received the group's log. None
-     * of them knows that it is a member, so none campaigns.
+     * Whether the running voters were all added after the group was created, and have not received
+     * its log. None of them knows that it is in the group, so none starts an election.
      */
     boolean hasOnlyOutsiders() {
         List<String> running = voters().stream().filter(this::canVote).toList();
@@ -181,8 +181,8 @@ final class GroupState {
                 .filter(node -> cluster.takesPart(node) && !node.facts().getFrozen())
                 .isEmpty()) return false;
         GroupReplicaFacts replica = replicas.get(id);
-        // A member with no replica yet counts as a voter, because it is about to open the new
-        // group. So does a replica whose store failed to open, if an intact voter can send it a
+        // A member with no replica yet can vote, because it is about to open the new group. A
+        // replica whose store failed to open can vote too, if an intact voter can send it a
         // snapshot.
         return replica == null
                 || (replica.getGroup().getRole() != Role.MENDING

@@ -206,8 +206,8 @@ final class LostData {
     /**
      * The step that recovers a quorum keyspace. It first stops any former replica that a cluster
      * recovery has excluded: that replica never transfers its keys, yet the keyspace keeps waiting
-     * for it while it runs. If the replica can still serve an export, its keys are exported before,
-     * and imported afterwards.
+     * for it while it runs. If that replica can still serve an export, the step exports its keys
+     * before stopping it, and imports them once the keyspace is recovered.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

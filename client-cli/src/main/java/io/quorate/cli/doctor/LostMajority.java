@@ -136,8 +136,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code way} keeps {@code node} and is preferable to restarting that node as the sole
-     * survivor, which takes three commands on the node's machine.
+     * Whether the recovery or promotion {@code way} keeps {@code node} in the cluster, and is
+     * preferable to restarting that node with {@code kvd --sole-survivor}, which takes three
+     * commands on the node's machine.
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;
@@ -148,8 +149,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a group has a damaged replica that its other replicas will repair. That needs a
-     * leader, but while group 1 has its majority, a group that is still electing one counts too.
+     * Whether a group has a damaged replica that its other replicas will repair. A repair needs the
+     * group to have a leader. While group 1 has its majority, it is enough that the group is still
+     * electing its leader.
      */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())
@@ -190,8 +192,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether the only running member has a corrupt replica outside group 1. It cannot rely on
-     * joining a recovery, even after a restart, so it goes on as the sole survivor.
+     * Whether {@code node} is the only running member, and has a corrupt replica of a group other
+     * than group 1. Even after a restart it may be unable to take part in an online recovery, so
+     * the advice is to start it with {@code kvd --sole-survivor}.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))

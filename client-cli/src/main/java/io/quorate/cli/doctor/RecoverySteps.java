@@ -14,9 +14,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     Step step() {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
-        // Add the advice on refilling emptied quorum keyspaces from a backup, except for a sole
-        // survivor. There such a keyspace waits for 'keyspace recover', and that later step gives
-        // the advice.
+        // Add the advice on refilling emptied quorum keyspaces from a backup, unless the cluster
+        // continues from a sole survivor. In that case an emptied keyspace first needs 'keyspace
+        // recover', and the later step that runs this command gives the advice.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -104,7 +104,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         return Step.of(way.kind(), summary + consequences() + rescue, actions);
     }
 
-    /** The nodes that a survivor's uncommitted entries would add, and that have not answered. */
+    /**
+     * The ids of the nodes that uncommitted entries in a survivor's log would add to the cluster,
+     * and that have not answered the doctor.
+     */
     private List<String> neverAdded() {
         return way.kept().stream()
                 .flatMap(node -> node.facts().getProposedMembersList().stream())
@@ -134,10 +137,11 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The members that the recovery command names as lost: normally {@code stopped}. If that is
-     * empty, the already removed voters of the groups without a majority. But a cluster that has
-     * recovered before names none of those, since naming the members that the last recovery removed
-     * would look like a retry of that recovery.
+     * The ids that the recovery command names as lost: normally those of {@code stopped}. If {@code
+     * stopped} is empty, they are the nodes that were removed from the cluster but are still voters
+     * of a group that lacks a majority. Those nodes are not named if the cluster has recovered
+     * before: naming the members that the last recovery removed would look like a retry of that
+     * recovery.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

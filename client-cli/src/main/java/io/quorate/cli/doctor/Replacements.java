@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** Finds the members to replace, one at a time, or to add, while group 1 has a majority. */
 final class Replacements {
 
-    /** The fewest voters that survive the loss of one. */
+    /** The fewest voters with which a group keeps its majority after losing one voter. */
     static final int VOTERS_MIN = 3;
 
     private static final Step WAIT_FOR_CHANGE =
@@ -24,8 +24,9 @@ final class Replacements {
     private Replacements() {}
 
     static List<Finding> of(ClusterView cluster) {
-        // List the lost members that are still joining first: the membership change that waits for
-        // such a member cannot finish until the member is replaced.
+        // Among the lost members, put first those that were still joining the cluster: the
+        // membership change that waits for such a member cannot finish until the member is
+        // replaced.
         List<Node> lost =
                 cluster
                         .where(node -> node.stays() && (node.isLost() || isStranded(cluster, node)))
@@ -74,8 +75,8 @@ final class Replacements {
 
     /**
      * If the file {@code peers} is all that keeps a node from starting, advises moving the file
-     * away. It stores the other members' disk ids, and is needed only for those that the log has
-     * not recorded yet.
+     * away. The file stores the other members' disk ids (incarnations), and is needed only for the
+     * ids that the log has not recorded yet.
      */
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)

@@ -211,7 +211,7 @@ final class Restores {
                 });
     }
 
-    /** The groups of the last backup that the cluster no longer has. */
+    /** The groups that are in the backup chosen for a restore, but no longer in the cluster. */
     static List<Integer> missingGroups(ClusterView cluster) {
         Set<Integer> saved =
                 choose(cluster)

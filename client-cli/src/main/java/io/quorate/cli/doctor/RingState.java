@@ -80,7 +80,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
         return serving().size() < Math.max(r(), w());
     }
 
-    /** Whether only a removed replica that does not answer can have all the keys. */
+    /**
+     * Whether no replica that answers has all its acknowledged writes, while a replica that is
+     * leaving the ring, and may have them, does not answer or no longer takes part in replication.
+     */
     boolean waitsForLeavers() {
         return complete().isEmpty()
                 && leavers().stream()

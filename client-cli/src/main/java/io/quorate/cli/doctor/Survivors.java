@@ -120,8 +120,8 @@ final class Survivors {
     }
 
     /**
-     * Whether the promotion should wait for the standby site to catch up: some groups still have a
-     * working leader, and then lose no writes.
+     * Whether the promotion should wait for the standby site to catch up. True if the site still
+     * follows the working leader of some group: waiting lets that group lose no writes.
      */
     boolean awaitsStandby() {
         return awaitsStandby;
@@ -210,7 +210,8 @@ final class Survivors {
 
     /**
      * Whether a group can continue from this replica. The replica must have a log. For a sole
-     * survivor its store must also open, or else {@code kvd --sole-survivor} leaves the group stopped.
+     * survivor its store must also open, or else {@code kvd --sole-survivor} leaves the group
+     * stopped.
      */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =

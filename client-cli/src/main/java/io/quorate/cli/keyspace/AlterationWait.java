@@ -11,7 +11,10 @@ import io.quorate.client.Ring;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits until a quorum keyspace's alteration ends, and prints the members that hold it up. */
+/**
+ * Waits until a change of a quorum keyspace's replicas or quorums is complete, and prints the
+ * members that delay the change.
+ */
 record AlterationWait(Subcommand command, KvClient client) {
 
     private static final long PAUSE_NANOS = 200_000_000;

@@ -190,8 +190,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
-        // Refuse to change the owner's home keyspace, unless the restored keyspace is a copy of
-        // that home.
+        // A user's home is the keyspace that the user owns. Refuse to give the --owner user a
+        // different home, unless the keyspace being restored is a saved copy of the present one.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -249,14 +249,15 @@ final class KeyspaceRestoreCommand extends Subcommand {
     }
 
     /**
-     * Sets the keyspace's owner before the load, which creates the user if needed. The user must
-     * exist before the leases that it owns are loaded.
+     * Sets the keyspace's owner before the saved keys and leases are stored. This creates the user
+     * if needed: the user must exist before the leases that it owns are restored.
      */
     private void addOwner(KvClient client, String name) {
         try {
             tenant.setOwner(client, name);
         } catch (KvException refused) {
-            // The load goes on. The owner is set again after it, and a refusal is reported then.
+            // Continue the restore. The owner is set again at its end, and a refusal is reported
+            // then.
         }
     }
 

@@ -30,8 +30,8 @@ final class RebalancePlan {
     }
 
     /**
-     * Plans replica moves for quorum keyspaces. {@code zones} has the zone of each member that may
-     * hold a replica, and of all that do.
+     * Plans replica moves for quorum keyspaces. {@code zones} maps members to their zones. It must
+     * include every member that may receive a replica, and every member that holds one now.
      */
     static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {
         var plan = new RebalancePlan(zones);

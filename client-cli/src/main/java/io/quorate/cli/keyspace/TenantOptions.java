@@ -44,8 +44,9 @@ final class TenantOptions {
     }
 
     /**
-     * The current home keyspace of the {@code --owner} user, if any. If an owner is given, throws
-     * when user authentication is off or the caller lacks the root permission.
+     * The keyspace that the {@code --owner} user owns now (the user's home), if any. If {@code
+     * --owner} is given, throws when user authentication is off or the caller lacks the root
+     * permission.
      */
     Optional<String> homeOfOwner(KvClient client) {
         return owner.map(user -> client.users().details().homes().get(user))
@@ -53,8 +54,8 @@ final class TenantOptions {
     }
 
     /**
-     * The error message for an owner who already has another home keyspace, with advice on what to
-     * do instead.
+     * The error message for an {@code --owner} user who already owns another keyspace, {@code
+     * home}, with advice on what to do instead.
      */
     String whyOwnerStays(String home, String keyspace) {
         return ("%1$s is at home in the keyspace %2$s, and its clients would no longer see"

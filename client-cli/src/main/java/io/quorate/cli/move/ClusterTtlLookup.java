@@ -19,7 +19,7 @@ final class ClusterTtlLookup implements TtlLookup {
     private final String namePrefix;
     private Optional<Boolean> seesAllLeases = Optional.empty();
 
-    /** The name of a shared lease is {@code namePrefix} and its id. */
+    /** A lease that keys may share gets a name made of {@code namePrefix} and the lease's id. */
     ClusterTtlLookup(KvClient client, String namePrefix) {
         this.namePrefix = namePrefix;
         this.client = client;

@@ -87,8 +87,8 @@ final class Export implements AutoCloseable {
                                                 latest.keyspaces()
                                                         .holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the revision again: the hold protects only revisions from its start on against
-        // compaction.
+        // Read the current revision again: the hold keeps compaction from removing revisions, but
+        // only those from the time when the hold was taken.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -189,8 +189,9 @@ final class Export implements AutoCloseable {
     }
 
     /**
-     * Throws if the keyspace was deleted and recreated during a stale export, which shows in
-     * changed group numbers, or if a restore, promotion or recovery may have lost keys.
+     * Throws if the keyspace was deleted and recreated during an export that uses eventual reads;
+     * the keyspace's group numbers then differ. Also throws if a restore, promotion or recovery may
+     * have lost keys.
      */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));

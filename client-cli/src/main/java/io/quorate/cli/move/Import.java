@@ -126,8 +126,9 @@ final class Import {
     }
 
     /**
-     * On a resumed import, rereads the entries that earlier runs stored, to learn which sets they
-     * have already written to. Later entries for those sets must add elements, not replace the set.
+     * On a resumed import into a keyspace whose values are sets, rereads the entries that earlier
+     * runs stored, to learn which keys those runs wrote. Later entries for those keys must add
+     * elements to the key's set, not replace it.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());

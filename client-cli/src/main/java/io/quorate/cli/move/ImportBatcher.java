@@ -44,10 +44,13 @@ final class ImportBatcher {
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
 
-    /** The keys whose sets this import has already replaced. Later lines only add elements. */
+    /**
+     * In a keyspace whose values are sets: the keys whose old set this import has already replaced.
+     * Later entries for these keys only add elements.
+     */
     private final Set<Bytes> begunSets = new HashSet<>();
 
-    /** The number and the bytes of the waiting keys, in each partition. */
+    /** For each partition, the number and the total bytes of the entries not yet sent. */
     private final int[] waitingCounts;
 
     private final long[] waitingBytes;
@@ -140,7 +143,10 @@ final class ImportBatcher {
         return policy.ttl(entry.ttl()).orElseThrow();
     }
 
-    /** Stores each partition's keys at the same time, and then reports all in their order. */
+    /**
+     * Stores the batch in all its partitions concurrently, and then reports each entry's outcome,
+     * in the order of the input.
+     */
     private void storeInPartitions() {
         Map<Integer, List<Entry>> parts =
                 waiting.stream().collect(Collectors.groupingBy(this::partitionOf));

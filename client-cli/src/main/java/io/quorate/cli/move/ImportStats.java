@@ -20,8 +20,9 @@ import java.util.OptionalLong;
 final class ImportStats {
 
     /**
-     * The checkpoint's field for the last stored key without a TTL; empty if there is none. A
-     * resumed import checks that this key still exists, to detect a wiped cluster.
+     * The name of the checkpoint field that holds the last key that the import stored without a
+     * TTL. The field is empty if there is no such key. A resumed import checks that this key still
+     * exists, to detect a wiped cluster.
      */
     static final String WITNESS = "witness";
 

@@ -102,7 +102,10 @@ record KeyspaceHistory(long epoch, long group, String id) {
                             .formatted(task));
     }
 
-    /** Whether the keyspace has lost nothing since it had the earlier history. */
+    /**
+     * Whether this is still the history (timeline) {@code earlier}, so that no restore, recovery or
+     * wipe has lost keys in between. An unknown history id matches any id.
+     */
     boolean continues(KeyspaceHistory earlier) {
         return epoch == earlier.epoch
                 && group == earlier.group

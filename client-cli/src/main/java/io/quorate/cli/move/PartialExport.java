@@ -26,7 +26,10 @@ import java.util.Optional;
  */
 record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValue, long bytes) {
 
-    /** The longest line: six times the largest value, for escaping, plus room for the key. */
+    /**
+     * The size limit of a line: six times the largest value, since JSON may escape a byte as six
+     * characters, plus room for the key.
+     */
     private static final int LINE_BYTES_MAX = 7 * Limits.VALUE_BYTES_MAX;
 
     /** Reads the valid beginning of an export; empty if the stream has no export header. */

@@ -74,8 +74,8 @@ final class RevisionImport {
     private boolean isFinishSent;
 
     /**
-     * Whether this process knows that its etcd is the load's source, because it started the load or
-     * has verified the source.
+     * Whether this process knows that the keyspace's keys come from the etcd that it is connected
+     * to, because it started the import or has verified this.
      */
     private boolean knowsSource;
 
@@ -84,7 +84,7 @@ final class RevisionImport {
     /** Whether the next attempt must begin again at etcd's newest revision. */
     private boolean mustRestart;
 
-    /** The load that this process works on, once there is one. */
+    /** Writes etcd's keys into the keyspace; empty until an attempt starts or resumes the copy. */
     private Optional<KeyspaceLoader> loader = Optional.empty();
 
     private boolean isMerging;
@@ -108,7 +108,10 @@ final class RevisionImport {
         this.isLoading = source.isPresent();
     }
 
-    /** Throws unless the keyspace can be loaded, or is loading. */
+    /**
+     * Throws unless etcd's keys can be imported with their revisions: the keyspace must have a
+     * consensus group of its own, and be empty or have an unfinished import or restore.
+     */
     static void checkFits(KeyspaceState state) {
         Keyspace keyspace = state.keyspace();
         if (keyspace.ring().isPresent())
@@ -129,22 +132,25 @@ final class RevisionImport {
                         + " has made");
     }
 
-    /** Whether the keyspace was loading when this process last saw it. */
+    /**
+     * Whether the keyspace was closed to clients for the import ("loading") when this process last
+     * saw it.
+     */
     boolean isLoading() {
         return isLoading;
     }
 
     /**
-     * Whether the request that finishes the load was sent. If so, the keyspace may be open to
-     * clients even though that request has failed.
+     * Whether the request that ends the import and opens the keyspace to clients was sent. If so,
+     * the keyspace may be open even though that request has failed.
      */
     boolean isFinishSent() {
         return isFinishSent;
     }
 
     /**
-     * Keeps copying etcd's changes until another process finishes the load. Retries while etcd or
-     * the cluster is unavailable.
+     * Keeps copying etcd's changes until another process ends the import and opens the keyspace to
+     * clients. Retries while etcd or the cluster is unavailable.
      */
     void follow() throws IOException {
         String lastProblem = "";
@@ -251,7 +257,10 @@ final class RevisionImport {
         while (events.complete() < newest) apply(events, newest);
     }
 
-    /** Applies the events that have come. etcd is known to have reached {@code newest}. */
+    /**
+     * Applies to the keyspace the watch events received from etcd so far. etcd is known to have
+     * reached revision {@code newest}.
+     */
     private void apply(EtcdHistory.Events events, long newest) {
         MoveException.check(interruption::isInterrupted);
         List<Event> taken = events.take(POLL);
@@ -270,8 +279,8 @@ final class RevisionImport {
     }
 
     /**
-     * Starts or resumes the load: brings the keyspace to a revision after which etcd still has
-     * every event, and returns a watch of those events. Returns empty if the load is already
+     * Starts or resumes the import: brings the keyspace to a revision after which etcd still has
+     * every event, and returns a watch of those events. Returns empty if the import is already
      * finished.
      */
     private Optional<EtcdHistory.Events> resume() {
@@ -283,7 +292,7 @@ final class RevisionImport {
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
         // Ignore the keyspace's own revision if it is above etcd's: a new keyspace may start at a
-        // far higher revision. The cluster refuses the load only if the keyspace already has MVCC
+        // far higher revision. The cluster refuses the import only if the keyspace already has MVCC
         // history.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
@@ -291,7 +300,8 @@ final class RevisionImport {
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
         // The keyspace may have only some events of its last revision, so that revision is read
-        // again. It must be above etcd's compacted revision, whose delete events etcd has dropped.
+        // again. So it must be above the revision at which etcd has compacted, because etcd has
+        // dropped the delete events of the compacted revision itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(
@@ -316,7 +326,7 @@ final class RevisionImport {
     }
 
     /**
-     * Throws unless this etcd is the one from which the load began, so that keys of two etcd
+     * Throws unless this etcd is the one from which the import began, so that keys of two etcd
      * clusters are never mixed.
      */
     private void checkSource(KeyspaceState.Progress load, long oldest) {
@@ -347,7 +357,10 @@ final class RevisionImport {
                 Why.KEYSPACE_NOT_FOUND, "the keyspace " + target.name() + " was deleted meanwhile");
     }
 
-    /** Decides how the next attempt begins, or throws the failure if another one cannot help. */
+    /**
+     * After a failed attempt, decides whether the next one resumes the copy or starts over at
+     * etcd's newest revision. Rethrows the failure if another attempt cannot help.
+     */
     private void prepareRestart(RuntimeException failure) {
         boolean isRefused =
                 failure instanceof KvException why
@@ -368,8 +381,8 @@ final class RevisionImport {
                         || (isMerging && hasEvents(now.get()))
                         || isFinishSent;
         if (isOvertaken) return;
-        // A key that the cluster refused may be deleted by etcd's newest revision, so one restart
-        // is worth trying, but no more.
+        // If the cluster refused a key, that key may no longer exist at etcd's newest revision. So
+        // one restart from that revision is worth trying, but no more.
         if (isRefused && isMerging && restarts > 1) throw failure;
         mustRestart = true;
         listener.note(words(failure) + "; beginning again at etcd's newest revision");

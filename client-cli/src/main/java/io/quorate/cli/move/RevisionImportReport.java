@@ -22,7 +22,10 @@ final class RevisionImportReport implements RevisionImport.Listener {
     sealed interface Goal {
         record Follow() implements Goal {}
 
-        /** {@code quiet} is how long etcd must go without a put. */
+        /**
+         * The goal of ending the import and opening the keyspace to clients. {@code quiet} is how
+         * long etcd must go without a put, to show that its writers have stopped.
+         */
         record Finish(Duration quiet) implements Goal {}
     }
 

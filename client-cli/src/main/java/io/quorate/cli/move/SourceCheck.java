@@ -10,23 +10,27 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Finds out whether an etcd is the one from which a keyspace was loaded. Its cluster id cannot
- * tell, because each etcd with the default name and peer URL has the same. So the check looks up
- * some of the keyspace's keys in etcd's history. Another process may go on loading meanwhile.
+ * Finds out whether an etcd is the one from which a keyspace's keys were imported. etcd's cluster
+ * id cannot tell, because every etcd with the default name and peer URL has the same id. So the
+ * check looks up some of the keyspace's keys in etcd's MVCC history. Another process may go on
+ * importing during the check.
  */
 final class SourceCheck {
 
     enum Verdict {
         SAME,
         OTHER,
-        /** etcd has changed all these keys since, and compacted their old versions. */
+        /**
+         * etcd has changed all sampled keys since they were copied, and has compacted the copied
+         * versions away.
+         */
         UNKNOWN
     }
 
     /**
-     * How many keys are looked up from each end of the keyspace, ordered by modification revision.
-     * The oldest keys are the most likely to still be in etcd after a compaction. The newest keys
-     * tell an etcd from a clone of it.
+     * The check samples this many of the keyspace's oldest keys, by modification revision, and as
+     * many of its newest. The oldest keys are the most likely to still be in etcd after a
+     * compaction. The newest keys distinguish an etcd from a clone of it.
      */
     private static final int SAMPLES = 16;
 

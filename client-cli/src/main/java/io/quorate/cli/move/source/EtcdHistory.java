@@ -45,7 +45,7 @@ public final class EtcdHistory implements AutoCloseable {
         }
     }
 
-    /** "etcd" and its cluster id. */
+    /** A name for this etcd cluster: the word "etcd" and the cluster id. */
     public String name() {
         return name;
     }
@@ -157,7 +157,7 @@ public final class EtcdHistory implements AutoCloseable {
                         .formatted(id, others, Long.toString(id, 16)));
     }
 
-    /** All leases by id, with their granted times. */
+    /** The TTL with which each of etcd's leases was granted, by lease id. */
     public Map<Long, Duration> leases() {
         var granted =
                 new TreeMap<>(read(() -> ConcurrentCalls.call(etcd.leases(), etcd::grantedTtl)));
@@ -186,7 +186,10 @@ public final class EtcdHistory implements AutoCloseable {
             this.complete = first - 1;
         }
 
-        /** Takes the events that have come, and waits for a response at most this long. */
+        /**
+         * Removes and returns the events received so far. If etcd has sent no response, first waits
+         * up to {@code maxWait} for one.
+         */
         public List<Event> take(Duration maxWait) {
             return read(() -> numbered(watch.take(maxWait)));
         }
@@ -208,7 +211,7 @@ public final class EtcdHistory implements AutoCloseable {
             return events;
         }
 
-        /** The last revision of which all events have been taken. */
+        /** The last revision whose events have all been returned by {@link #take}. */
         public long complete() {
             return complete;
         }

@@ -62,7 +62,10 @@ record RedisDump(JsonParser json, Entry.Sink sink) {
         sink.accept(new Entry(key, value, keyTtl));
     }
 
-    /** Reads a row's value. A missing one is null or false, depending on the Redis protocol. */
+    /**
+     * Reads a row's value. Redis writes a missing value as null or as false, depending on its
+     * protocol version.
+     */
     private Optional<Bytes> nextValue() throws IOException {
         JsonToken token = json.nextToken();
         if (token == JsonToken.END_ARRAY) throw unexpected();

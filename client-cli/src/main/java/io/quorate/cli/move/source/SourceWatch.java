@@ -58,9 +58,10 @@ final class SourceWatch extends ClientCall.Listener<WatchResponse> implements Au
     }
 
     /**
-     * Takes all responses that have come, and waits for the first at most this long.
+     * Removes and returns all queued responses. If there is none, first waits up to {@code maxWait}
+     * for one.
      *
-     * @throws io.grpc.StatusRuntimeException if the watch has ended and none is left
+     * @throws io.grpc.StatusRuntimeException if the watch has ended and no response is left
      */
     synchronized List<WatchResponse> take(Duration maxWait) {
         long deadline = System.nanoTime() + maxWait.toNanos();

@@ -18,7 +18,8 @@ public record InitialReplicas(
 
     /**
      * Chooses the nodes for a new group. {@code reserved} accounts for replicas that are already
-     * planned but not yet in the directory: it lists a node once for each such replica.
+     * planned but not yet recorded in group 1's list of groups: it names a node once for each such
+     * replica.
      */
     public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
         List<NodeId> voters = new ArrayList<>();

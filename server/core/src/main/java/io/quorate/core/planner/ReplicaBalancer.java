@@ -97,8 +97,9 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The source nodes that are reserved for an emptier destination that is busy now. If they
-        // gave their replicas to a fuller destination instead, replicas would have to move twice.
+        // The nodes that keep their spare replicas for a destination that has few replicas, but is
+        // busy with other moves now. If these nodes gave the replicas to a destination with more
+        // replicas instead, replicas would have to move twice.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {

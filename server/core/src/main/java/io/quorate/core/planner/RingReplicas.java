@@ -59,8 +59,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Adds the ring's missing replicas to those in {@code left}. This removes no replica, so it
-     * need not wait for other moves, for nodes that are down, or for a pause to end.
+     * Plans to add the ring's missing replicas; {@code left} holds the nodes of its remaining ones.
+     * This removes no replica, so it need not wait for other moves, for nodes that are down, or for
+     * the operator to resume paused placement.
      */
     private void fill(SortedSet<NodeId> left) {
         NodeLoads loads = plan.loads;

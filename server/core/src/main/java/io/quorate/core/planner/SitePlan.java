@@ -80,8 +80,9 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // A repair takes any non-busy target that gives the most zones and hosts. Any other
-            // move also needs the target with the fewest replicas, and waits if that is busy.
+            // Only the destinations that spread the group over the most zones and hosts qualify. A
+            // repair takes any of them that is not busy with other moves. Any other move needs one
+            // with the fewest replicas, and waits while those are busy.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =
