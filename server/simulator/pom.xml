@@ -92,6 +92,7 @@
             <configuration>
               <!-- A build without tests still has to resolve this jar. -->
               <skip>false</skip>
+              <skipIfEmpty>false</skipIfEmpty>
               <includes>
                 <include>io/quorate/mutants/*</include>
                 <include>io/quorate/simulation/TimeBudget.class</include>

@@ -99,8 +99,8 @@ public record Dispatcher(
 
     /** Ends the streams of all groups, and the forwarded ones, after their pending responses. */
     public void stop() {
-        forwarder.stop();
         router.stop();
+        forwarder.stop();
     }
 
     /**

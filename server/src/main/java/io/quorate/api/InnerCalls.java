@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * The in-process calls that this node makes to serve one client call. They are either the Quorate
@@ -24,13 +25,15 @@ public final class InnerCalls {
     private final EventLoop loop;
     private final Attributes connection;
     private final SequencedSet<InnerCall<?, ?>> open = new LinkedHashSet<>();
-    private boolean hasEnded;
+    private final BooleanSupplier hasEnded;
 
     /**
      * {@code connection} holds the network addresses and TLS certificate that the inner calls
-     * report as their transport attributes.
+     * report as their transport attributes. {@code hasEnded} tells whether the client's call has
+     * ended. An inner call that starts after that gets {@code CANCELLED}.
      */
-    public InnerCalls(EventLoop loop, Attributes connection) {
+    public InnerCalls(EventLoop loop, Attributes connection, BooleanSupplier hasEnded) {
+        this.hasEnded = hasEnded;
         this.loop = loop;
         this.connection = connection;
     }
@@ -49,9 +52,8 @@ public final class InnerCalls {
         List.copyOf(open).forEach(InnerCall::ready);
     }
 
-    /** Cancels the open calls, and all that start later. Their callers get {@code CANCELLED}. */
-    public void end() {
-        hasEnded = true;
+    /** Cancels the open calls. Their callers get {@code CANCELLED}. */
+    public void cancelAll() {
         while (!open.isEmpty()) {
             InnerCall<?, ?> call = open.getLast();
             call.cancel();
@@ -73,7 +75,7 @@ public final class InnerCalls {
 
         /** Starts the call. It may end before this method returns. */
         public void start(ServerCallHandler<Q, A> dispatcher, Metadata headers, Q request) {
-            if (hasEnded) {
+            if (hasEnded.getAsBoolean()) {
                 reportCancelled();
                 return;
             }

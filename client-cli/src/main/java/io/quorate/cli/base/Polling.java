@@ -9,18 +9,19 @@ import java.util.function.Supplier;
  * Polls the cluster: repeats a request until the response meets a condition.
  *
  * @param pauseNanos the pause between two requests
- * @param givesUp returns true when polling should stop, such as after a deadline or Ctrl-C
+ * @param isTimeUp whether to begin no further pause
+ * @param isInterrupted whether Ctrl-C has closed the client, so that no request may follow
  */
-public record Polling(long pauseNanos, BooleanSupplier givesUp) {
+public record Polling(long pauseNanos, BooleanSupplier isTimeUp, BooleanSupplier isInterrupted) {
 
-    /** Polling that gives up when {@link System#nanoTime} has passed a deadline. */
+    /** Polling that begins no pause after a deadline of {@link System#nanoTime}. */
     public static Polling untilDeadline(long pauseNanos, long deadlineNanos) {
-        return new Polling(pauseNanos, () -> System.nanoTime() - deadlineNanos >= 0);
+        return new Polling(pauseNanos, () -> System.nanoTime() - deadlineNanos >= 0, () -> false);
     }
 
     /** Returns a copy that also gives up when the command is interrupted by Ctrl-C. */
     public Polling interruptedWith(Subcommand command) {
-        return new Polling(pauseNanos, () -> command.wasInterrupted() || givesUp.getAsBoolean());
+        return new Polling(pauseNanos, isTimeUp, command::wasInterrupted);
     }
 
     /**
@@ -29,9 +30,11 @@ public record Polling(long pauseNanos, BooleanSupplier givesUp) {
      */
     public <T> T await(Supplier<T> ask, Predicate<T> isAwaited) {
         T answer = ask.get();
-        while (!isAwaited.test(answer) && !givesUp.getAsBoolean()) {
+        while (!isAwaited.test(answer)
+                && !isTimeUp.getAsBoolean()
+                && !isInterrupted.getAsBoolean()) {
             LockSupport.parkNanos(pauseNanos);
-            if (givesUp.getAsBoolean()) break;
+            if (isInterrupted.getAsBoolean()) break;
             answer = ask.get();
         }
         return answer;

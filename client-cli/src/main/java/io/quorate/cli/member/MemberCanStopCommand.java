@@ -53,7 +53,7 @@ final class MemberCanStopCommand extends Subcommand {
     protected int run(KvClient client) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         CheckResult result =
-                Polling.untilDeadline(POLL_NANOS, deadline)
+                Polling.untilDeadline(POLL_NANOS, deadline - POLL_NANOS)
                         .interruptedWith(this)
                         .await(() -> check(client), answer -> !waits || isSafe(answer));
         String verdict = isSafe(result) ? " can stop." : " cannot stop now.";

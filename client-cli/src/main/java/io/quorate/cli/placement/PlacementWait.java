@@ -36,7 +36,7 @@ public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit
                             .forEach(note -> command.streams().error(note + "."));
                     return groups.isEmpty();
                 };
-        return new Polling(PAUSE_NANOS, limit::isReached)
+        return new Polling(PAUSE_NANOS, limit::isReached, command::wasInterrupted)
                 .await(() -> status().filter(isDone), Optional::isPresent);
     }
 

@@ -54,7 +54,7 @@ final class EtcdCall {
         this.client = client;
         this.context = context;
         this.meter = CallMeter.of(context);
-        this.inner = new InnerCalls(node.loop(), client.connection());
+        this.inner = new InnerCalls(node.loop(), client.connection(), this::hasEnded);
     }
 
     static Optional<String> authorization(Metadata headers) {
@@ -124,7 +124,7 @@ final class EtcdCall {
     void end() {
         hasEnded = true;
         onEnd.run();
-        inner.end();
+        inner.cancelAll();
     }
 
     /** Ends this call, and closes its response stream with the given error. */

@@ -46,7 +46,11 @@ final class RetryLoop<T> {
 
     /** Makes the first attempt at once. The result is that of the last attempt. */
     CompletableFuture<T> start() {
-        next();
+        try {
+            var _ = attempt.get().whenComplete(this::ended);
+        } catch (StatusRuntimeException refusal) {
+            failed(refusal);
+        }
         return result;
     }
 
@@ -54,14 +58,6 @@ final class RetryLoop<T> {
     CompletableFuture<T> startAfter(StatusRuntimeException failure) {
         failed(failure);
         return result;
-    }
-
-    private void next() {
-        try {
-            var _ = attempt.get().whenComplete(this::ended);
-        } catch (StatusRuntimeException refusal) {
-            failed(refusal);
-        }
     }
 
     private void ended(T value, Throwable failure) {
@@ -75,6 +71,9 @@ final class RetryLoop<T> {
             return;
         }
         long millis = Math.max(PAUSE_MILLIS, GrpcErrors.detailOf(failure).getRetryAfterMs());
-        var _ = loop.schedule(this::next, millis, TimeUnit.MILLISECONDS);
+        // In a future, even an unexpected exception of the attempt reaches the result.
+        var paused = new CompletableFuture<Void>();
+        var _ = paused.thenCompose(_ -> attempt.get()).whenComplete(this::ended);
+        var _ = loop.schedule(() -> paused.complete(null), millis, TimeUnit.MILLISECONDS);
     }
 }

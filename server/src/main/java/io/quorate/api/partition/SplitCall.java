@@ -58,7 +58,7 @@ final class SplitCall<A> {
         this.parts = parts;
         this.loop = loop;
         this.dispatcher = dispatcher;
-        this.inner = new InnerCalls(loop, Attributes.EMPTY);
+        this.inner = new InnerCalls(loop, Attributes.EMPTY, this::hasEnded);
         this.client = client;
         client.setOnCancelHandler(this::end);
         client.setOnReadyHandler(this::ready);
@@ -238,7 +238,7 @@ final class SplitCall<A> {
     private boolean end() {
         if (hasEnded) return false;
         hasEnded = true;
-        inner.end();
+        inner.cancelAll();
         memory.hold(0);
         parts.hold(0);
         onEnd.run();

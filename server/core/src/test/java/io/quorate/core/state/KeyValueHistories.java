@@ -5,7 +5,7 @@ import io.quorate.core.store.Store;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Plays many random histories, or the one that {@code -Dquorate.seed} names. */
+/** Plays many random histories, with the seeds from {@code -Dquorate.seed} on. */
 public final class KeyValueHistories {
 
     private KeyValueHistories() {}
@@ -26,10 +26,8 @@ public final class KeyValueHistories {
             UnaryOperator<Store> stall,
             UnaryOperator<Store> unstall) {
         var faults = new KeyValueHistory.Faults(crash, stall, unstall);
-        Long only = Long.getLong("quorate.seed");
-        long first = only == null ? 0 : only;
-        long last = only == null ? count - 1 : only;
-        for (long seed = first; seed <= last; seed++) {
+        long first = Long.getLong("quorate.seed", 0);
+        for (long seed = first; seed < first + count; seed++) {
             KeyValueHistory.play(seed, fresh.get(), faults).close();
         }
     }
