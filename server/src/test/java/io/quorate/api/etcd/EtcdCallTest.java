@@ -31,8 +31,11 @@ import io.quorate.etcd.EtcdLock;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.FakeCall;
 import io.quorate.transport.Responses;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
+import io.quorate.v1.KeyRange;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LockResponse;
@@ -61,6 +64,7 @@ final class EtcdCallTest {
     private static final Fence PLACE =
             Fence.newBuilder().setKey(ByteString.copyFromUtf8("name/1")).build();
     private static final ByteString LIST = ByteString.copyFromUtf8("list");
+    private static final ByteString LARGE = ByteString.copyFromUtf8("large");
     private static final EtcdLock.LockRequest LOCK =
             EtcdLock.LockRequest.newBuilder().setLease(1).build();
     private static final EtcdCaller ANONYMOUS =
@@ -76,6 +80,7 @@ final class EtcdCallTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ServiceFixture follower = new ServiceFixture();
     private final List<Fence> unlocked = new ArrayList<>();
+    private final List<DeleteRequest> deletes = new ArrayList<>();
     private boolean isFenced;
     private int counts;
     private long leaderlessNanos;
@@ -147,13 +152,16 @@ final class EtcdCallTest {
                 ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
                         .addMethod(
                                 KvGrpc.getRangeMethod(),
-                                ServerCalls.asyncServerStreamingCall(this::range));
+                                ServerCalls.asyncServerStreamingCall(this::range))
+                        .addMethod(
+                                KvGrpc.getDeleteMethod(), ServerCalls.asyncUnaryCall(this::delete));
         return List.of(locks.build(), kv.build());
     }
 
     private void range(RangeRequest request, StreamObserver<RangeResponse> to) {
         if (request.getStart().equals(LIST))
             beginList((ServerCallStreamObserver<RangeResponse>) to);
+        else if (request.getStart().startsWith(LARGE)) to.onNext(twoKeysFrom(request.getStart()));
         else if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT && counts++ == 0)
             to.onError(follower.failures.of(new Failure.Compacted(5, 6)));
         else
@@ -178,6 +186,47 @@ final class EtcdCallTest {
         var past = new EtcdRanges().range(call, RangeQuery.of(range.setRevision(5).build()));
         loop.runPendingTasks();
         assertEquals(ErrorReason.COMPACTED, GrpcErrors.detailOf(past.exceptionNow()).getReason());
+    }
+
+    private static RangeResponse twoKeysFrom(ByteString start) {
+        return RangeResponse.newBuilder()
+                .setHeader(WRITE)
+                .addKvs(KeyValue.newBuilder().setKey(start))
+                .addKvs(KeyValue.newBuilder().setKey(start.concat(EtcdKeys.ZERO)))
+                .build();
+    }
+
+    /** The answer for one key is lost. The disk is full after the first part of a range. */
+    private void delete(DeleteRequest request, StreamObserver<DeleteResponse> to) {
+        deletes.add(request);
+        if (!request.hasRange())
+            to.onError(follower.failures.of(new Failure.OutcomeUnknown("the leader has changed")));
+        else if (request.getBulk() || !request.getRange().getStart().equals(LARGE))
+            to.onError(follower.failures.of(new Failure.NoSpace()));
+        else Responses.send(to, DeleteResponse.newBuilder().setHeader(WRITE).setDeleted(1).build());
+    }
+
+    @Test
+    void aWriteWhoseOutcomeIsUnknownIsNotSentAgain() {
+        var delete = DeleteRequest.newBuilder().setKey(LIST).build();
+        var response = call.ask(KvGrpc.getDeleteMethod(), delete);
+        loop.runPendingTasks();
+        turn(Optional.empty());
+
+        assertEquals(1, deletes.size());
+        assertEquals(
+                ErrorReason.OUTCOME_UNKNOWN,
+                GrpcErrors.detailOf(response.exceptionNow()).getReason());
+    }
+
+    @Test
+    void aLargeDeleteThatFailsAfterItsFirstPartHasAnUnknownOutcome() {
+        var response = LargeDelete.run(call, KeyRange.newBuilder().setStart(LARGE).build());
+        loop.runPendingTasks();
+
+        assertEquals(
+                "etcdserver: request timed out",
+                Status.fromThrowable(response.exceptionNow()).getDescription());
     }
 
     private void beginList(ServerCallStreamObserver<RangeResponse> to) {

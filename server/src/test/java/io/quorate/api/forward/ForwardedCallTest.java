@@ -35,6 +35,7 @@ import io.quorate.peer.TestPeers;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.TestEventLoop;
+import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
@@ -91,6 +92,28 @@ final class ForwardedCallTest {
     void theClientOfARemovedMemberIsSentElsewhereAndNotDenied() {
         assertEquals(ErrorReason.NOT_LEADER, reasonAfter(AccessErrors.notMember()));
         assertEquals(ErrorReason.PERMISSION_DENIED, reasonAfter(AccessErrors.of(Access.DENIED)));
+    }
+
+    @Test
+    void anUnansweredWriteIsNotDoneOnlyIfItNeverLeft() {
+        StatusRuntimeException broken = Status.UNAVAILABLE.asRuntimeException(new Metadata());
+        assertEquals(ErrorReason.NOT_LEADER, reasonAfter(broken));
+        isConnected = true;
+        assertEquals(ErrorReason.OUTCOME_UNKNOWN, reasonAfter(broken));
+    }
+
+    /** An error of the API would say that the unanswered writes were not done. */
+    @Test
+    void aStreamOfWritesThatBreaksWhileItIsEndedGetsNoRefusal() {
+        inGroup(
+                () ->
+                        forward(unreadStream(KvGrpc.getPipelineMethod()))
+                                .endEarly(new Failure.ShuttingDown()));
+        loop.run(() -> fromLeader.onClose(Status.UNAVAILABLE, new Metadata()));
+
+        assertEquals(Status.Code.UNAVAILABLE, streamEnd.orElseThrow().getStatus().getCode());
+        assertEquals(
+                ErrorDetail.getDefaultInstance(), GrpcErrors.detailOf(streamEnd.orElseThrow()));
     }
 
     /** What the client learns if the leader ends the call so. */
@@ -175,31 +198,33 @@ final class ForwardedCallTest {
 
     @SuppressWarnings("unchecked") // It is the listener of this call.
     private void relayPageToAClientThatDoesNotRead() {
-        var client =
-                new LocalCall<>(
-                        loop.loop,
-                        Context.ROOT,
-                        Attributes.EMPTY,
-                        KvGrpc.getRangeMethod(),
-                        List.of(),
-                        new LocalCall.Caller<RangeResponse>() {
-                            @Override
-                            public void received(RangeResponse page) {}
-
-                            @Override
-                            public void ended(Optional<StatusRuntimeException> failure) {
-                                streamEnd = failure;
-                            }
-
-                            @Override
-                            public boolean isReady() {
-                                return false;
-                            }
-                        });
-        forward(client).markAsRead();
+        forward(unreadStream(KvGrpc.getRangeMethod())).markAsRead();
         var kv = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[10_000]));
         ((ClientCall.Listener<RangeResponse>) fromLeader)
                 .onMessage(RangeResponse.newBuilder().addKvs(kv).build());
+    }
+
+    private <Q, A> ServerCall<Q, A> unreadStream(MethodDescriptor<Q, A> method) {
+        return new LocalCall<>(
+                loop.loop,
+                Context.ROOT,
+                Attributes.EMPTY,
+                method,
+                List.of(),
+                new LocalCall.Caller<A>() {
+                    @Override
+                    public void received(A response) {}
+
+                    @Override
+                    public void ended(Optional<StatusRuntimeException> failure) {
+                        streamEnd = failure;
+                    }
+
+                    @Override
+                    public boolean isReady() {
+                        return false;
+                    }
+                });
     }
 
     private <Q, A> ForwardedCall<Q, A> forward(ServerCall<Q, A> client) {

@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
@@ -24,8 +28,11 @@ import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.ReplicaSet;
 import io.quorate.peer.TestPeers;
 import io.quorate.transport.ConnectionTracker;
+import io.quorate.transport.RecordingServerCall;
 import io.quorate.transport.Sockets;
 import io.quorate.transport.TestEventLoop;
 import io.quorate.v1.ErrorReason;
@@ -35,6 +42,8 @@ import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PipelineResult;
 import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+import io.quorate.wire.KeyspaceHeader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,8 +69,10 @@ final class ForwarderTest {
     private final CallMemory memory = CallMemory.of(BYTES_MAX, 64 << 20);
     private final BlockingQueue<PipelineRequest> forwarded = new LinkedBlockingQueue<>();
     private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Metadata> forwardedHeaders = new LinkedBlockingQueue<>();
     private final AccessControl access = TestDispatcher.withoutUsers();
     private Server leader;
+    private Member member;
     private ForwardingChannels line;
     private Dispatcher dispatcher;
     private Server follower;
@@ -69,8 +80,13 @@ final class ForwarderTest {
 
     @BeforeEach
     void start() throws IOException {
-        leader = onLoopback().addService(new Leader()).build().start();
-        var member =
+        leader =
+                onLoopback()
+                        .addService(new Leader())
+                        .intercept(new HeaderRecorder())
+                        .build()
+                        .start();
+        member =
                 new Member(
                         new NodeId("n1"),
                         "127.0.0.1:" + leader.getPort(),
@@ -128,6 +144,15 @@ final class ForwarderTest {
         leader.shutdownNow();
         access.stop();
         loop.close();
+    }
+
+    private final class HeaderRecorder implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            forwardedHeaders.add(headers);
+            return next.startCall(call, headers);
+        }
     }
 
     /** Does the operations of a stream, and answers them when its last batch has come. */
@@ -196,6 +221,26 @@ final class ForwarderTest {
         other.onCompleted();
         assertEquals(1, ((PipelineResponse) next()).getResultsCount());
         assertEquals("completed", next());
+    }
+
+    @Test
+    void aReplicaLearnsTheKeyspaceThatTheClientNamed() throws InterruptedException {
+        var route =
+                new CallRoute.Replica<PutRequest, PutResponse>(
+                        new GroupId(2), member, ReplicaSet.of(1, Members.NONE), false);
+        var headers = new Metadata();
+        headers.put(KeyspaceHeader.KEY, "orders");
+        loop.run(
+                () -> {
+                    var put =
+                            dispatcher.forwarder().start(route, new RecordingServerCall(), headers);
+                    put.onMessage(PutRequest.getDefaultInstance());
+                    put.onHalfClose();
+                });
+
+        Metadata arrived = forwardedHeaders.poll(30, TimeUnit.SECONDS);
+        assertTrue(arrived != null, "nothing handed on within 30 s");
+        assertEquals("orders", arrived.get(KeyspaceHeader.KEY));
     }
 
     private void assertIsRefused(ErrorReason reason) throws InterruptedException {
