@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.tls.Await;
 import io.quorate.boot.TestNodes;
 import io.quorate.client.Batching;
@@ -39,6 +41,8 @@ import io.quorate.client.core.Reason;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PutRequest;
+import io.quorate.wire.GroupHeader;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -386,5 +390,45 @@ final class PartitionCallsTest {
         }
         assertEquals(
                 fill(users.exactlyOnce(), "once/"), keys(users, RangeQuery.prefix(utf8("once/"))));
+    }
+
+    @Test
+    void aSortedRangeHasMoreIfOnePartitionHas() {
+        users.put(utf8("sorted/1/a"), Bytes.EMPTY);
+        users.put(utf8("sorted/1/b"), Bytes.EMPTY);
+        RangeQuery last = RangeQuery.prefix(utf8("sorted/")).limitedTo(1).reversed();
+
+        assertEquals(List.of(utf8("sorted/1/b")), keys(users, last));
+        assertTrue(users.range(last).more());
+    }
+
+    @Test
+    void anExactlyOnceWriteThatNamesAnotherPartitionIsRefused() {
+        Partitioning partitions = partitions();
+        Bytes far =
+                fill(users, "numbered/").stream()
+                        .filter(key -> partitions.of(key) != 0)
+                        .findFirst()
+                        .orElseThrow();
+        var headers = new Metadata();
+        GroupHeader.pin(
+                headers,
+                client.keyspaces()
+                        .state("users")
+                        .partitions()
+                        .orElseThrow()
+                        .all()
+                        .getFirst()
+                        .group());
+        var kv =
+                KvGrpc.newBlockingV2Stub(nodes.plain(nodes.clientPort(1)))
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+        var put = PutRequest.newBuilder().setKey(ByteString.copyFrom(far.toArray()));
+        put.getContextBuilder().setKeyspace("users").setClientId(1).setSequence(1);
+
+        var refused = assertThrows(StatusException.class, () -> kv.put(put.build()));
+
+        assertTrue(refused.getMessage().contains("name the group of its"), refused::toString);
+        assertEquals(far, users.get(far).kv().orElseThrow().value());
     }
 }

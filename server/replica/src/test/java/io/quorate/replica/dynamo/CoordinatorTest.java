@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingValues;
+import io.quorate.core.placement.Zones;
 
 import org.junit.jupiter.api.Test;
 
@@ -133,5 +135,25 @@ class CoordinatorTest extends ScriptedRingFixture {
             context = put(a, 1, "milk", context);
         }
         assertEquals(size, context.size());
+    }
+
+    @Test
+    void theCopyOfAReplicaThatHasLeftSinceDoesNotCount() {
+        List<RingMessage.Merge> sent = capture(RingMessage.Merge.class);
+        a.call(write(3, CART, "milk", BLIND), replies::add);
+        time.advance(50);
+        var merged = new RingMessage.Merged(sent.getFirst().id());
+        deliver(b, a, merged);
+
+        cluster.hasDirectory = false;
+        cluster.ring =
+                cluster.ring.after(
+                        new RingChange.Follow(), List.of(a.id, c.id, outsider.id), Zones.NONE);
+        deliver(c, a, new RingMessage.NewRing(cluster.ring));
+        deliver(c, a, merged);
+
+        await(() -> !replies.isEmpty());
+        var unknown = assertInstanceOf(RingReply.Unknown.class, replies.getFirst());
+        assertEquals(List.of(a.id, c.id), unknown.receipt().orElseThrow().replicas());
     }
 }

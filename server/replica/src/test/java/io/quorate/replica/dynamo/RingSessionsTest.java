@@ -180,4 +180,21 @@ class RingSessionsTest extends RingFixture {
         put(cluster.nodes.getLast(), 2, "milk");
         assertEquals(floor, session.read());
     }
+
+    @Test
+    void noWriteFollowsOneThatWasLost() {
+        put(a, 3, "milk");
+        cluster.cutOff(a);
+        put(a, 1, "lost");
+        a.wipe();
+        assertAllConvergeTo("milk");
+        put(a, 3, "tea");
+        settle();
+
+        session =
+                new RingSession(
+                        DotSet.NONE, session.written(), EnumSet.of(Guarantee.MONOTONIC_WRITES));
+
+        assertRefused(RingReply.Reason.FUTURE_FLOOR, tryPut(b, 1, "sugar"));
+    }
 }

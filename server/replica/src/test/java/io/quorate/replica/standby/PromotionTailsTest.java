@@ -241,4 +241,25 @@ class PromotionTailsTest {
                                 "default", KeyspaceLoss.Extent.LAG, Optional.of(1L), false, 2)),
                 result.plan().losses());
     }
+
+    /** The site has not heard of group 2, in which the transaction has also written. */
+    @Test
+    void keepingOnlyAPartOfATransactionIsRefused() {
+        var id = new TxnId(new GroupId(2), 1);
+        var write = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.EMPTY);
+        var part =
+                new TxnPart(GroupId.FIRST, new Command.Txn(List.of(), List.of(write), List.of()));
+        var prepare = new Command.Prepare(id, Caller.ANONYMOUS, part, List.of(id.coordinator()));
+        w1.tail =
+                raft(
+                        Entry.command(1, 4, CommandCodec.encode(prepare)),
+                        Entry.command(1, 5, CommandCodec.encode(new Command.Finish(id))));
+
+        assertEquals(Optional.empty(), promote());
+
+        assertTrue(
+                refusals.getFirst().endsWith("across default: it needs --allow-torn"),
+                refusals::toString);
+        assertEquals(PromotionState.NONE, w1.stored);
+    }
 }

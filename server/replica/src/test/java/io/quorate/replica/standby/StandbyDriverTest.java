@@ -226,4 +226,54 @@ class StandbyDriverTest {
         assertEquals(Set.of(), sendFor(40, leader, standbys, _ -> false));
         assertEquals(Set.of(W2, W3), sendFor(8, leader, standbys, _ -> true));
     }
+
+    @Test
+    void aNodeAcceptsNoPlanBelowItsPromise() {
+        var node = new StandbyNode(W2, PromotionState.NONE);
+        var later = new PromotionState.Ballot(2, W3);
+        node.receive(W3, new StandbyMessage.Freeze(1, later));
+
+        node.receive(W1, new StandbyMessage.Accept(new PromotionState.Vote(BALLOT, PLAN)));
+
+        assertEquals(PromotionState.NONE.promise(later), node.stored);
+    }
+
+    @Test
+    void aDamagedNodeNeitherReportsNorPromises() {
+        var node = new StandbyNode(W2, PromotionState.NONE);
+        node.isIntact = false;
+
+        node.receive(W1, new StandbyMessage.Inspect(1));
+        node.receive(W1, new StandbyMessage.Freeze(1, BALLOT));
+
+        assertEquals(List.of(), List.copyOf(node.sent));
+        assertEquals(PromotionState.NONE, node.stored);
+    }
+
+    @Test
+    void aRecoveryDoesNotGiveUpAMemberThatStillAnswers() {
+        var node = new StandbyNode(W1, PromotionState.NONE);
+        var refusal = new CompletableFuture<String>();
+
+        node.driver.promote(
+                new PromotionRequest(
+                        "west",
+                        Optional.of(new TreeSet<>(List.of(E1, W2, W3))),
+                        false,
+                        false,
+                        false,
+                        new PromotionRequest.Callback() {
+                            @Override
+                            public void done(PromotionRequest.Result outcome) {
+                                fail(outcome.toString());
+                            }
+
+                            @Override
+                            public void failed(String why, boolean hasFrozen) {
+                                refusal.complete(why);
+                            }
+                        }));
+
+        assertEquals("e1 still answers: stop it, or do not name it as lost", refusal.getNow(""));
+    }
 }

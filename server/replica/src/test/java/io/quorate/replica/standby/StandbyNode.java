@@ -81,6 +81,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     long durableCommit;
     boolean hasSpace = true;
+    boolean isIntact = true;
     boolean isRemoved;
     private long nowNanos;
 
@@ -248,6 +249,11 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     @Override
     public long durableCommit() {
         return durableCommit;
+    }
+
+    @Override
+    public boolean isIntact() {
+        return isIntact;
     }
 
     @Override
