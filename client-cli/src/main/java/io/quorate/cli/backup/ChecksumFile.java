@@ -26,8 +26,8 @@ final class ChecksumFile {
 
     /**
      * Finds a backup's SHA-256 in the lines of a checksum file: the only hash there, or else the
-     * hash on the line with the backup's name. So the name may have a path, be missing, or come
-     * before the hash, as {@code openssl} and BSD tools write it.
+     * hash on the line with the backup's name. So in the file, that name may have a path, be
+     * missing, or come before the hash, as {@code openssl} and BSD tools write it.
      */
     static Optional<String> hashOf(String name, List<String> lines) {
         List<String> all = hashes(lines);

@@ -55,11 +55,12 @@ final class NewestBackup {
     }
 
     /**
-     * Whether {@code newest} descends from {@code earlier}. If {@code earlier} is from an ancestor
-     * history (timeline), the answer is no in two cases: it was saved after the first backup of
-     * {@code newest}'s history, or it has writes that a restore left out. Writes lost in a failover
-     * (a promotion, a recovery, or the loss of a group or of replicas) do not matter here, because
-     * the same cluster continued.
+     * Whether {@code newest} is a later state of the same data as {@code earlier}, so that a
+     * restore should prefer it. A restore or a failover begins a new history (timeline), which
+     * continues the old one up to some revision. A backup of the old history does not count as
+     * earlier if it was saved after the new history's first backup, because the old cluster then
+     * still ran. Nor does it count if it has writes that a restore left out. Writes that a failover
+     * lost do not matter here, because the same cluster continued.
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
         OptionalInt at = earlier.positionIn(newest.lineage());

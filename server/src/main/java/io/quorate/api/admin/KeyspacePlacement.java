@@ -55,8 +55,8 @@ record KeyspacePlacement(
 
     /**
      * Makes a new group's revisions start above {@code floor}, and above those of deleted keyspaces
-     * with the same name. An older cluster version does not support this, so there any floor other
-     * than 0 is refused.
+     * with the same name. An older cluster version does not support this, and refuses any floor
+     * other than 0.
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)

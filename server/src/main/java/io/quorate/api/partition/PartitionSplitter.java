@@ -169,7 +169,7 @@ public final class PartitionSplitter implements CallSplitter {
                 : ServerCalls.asyncServerStreamingCall((_, responses) -> begin.accept(responses));
     }
 
-    /** How to serve a call; empty if the group that it names serves it alone. */
+    /** How to serve a call across groups; empty if the call's own group needs no other. */
     private <Q, A> Optional<Plan<A>> plan(GroupId group, MethodDescriptor<Q, A> method, Q request) {
         // Only group 1 can delete a keyspace whose own group is lost.
         if (request instanceof DeleteKeyspaceRequest && directory.get().isLost(group))

@@ -100,7 +100,8 @@ final class SortedMerge {
     }
 
     /**
-     * Sends all pages at once. The budget for responses counts them until the client has read them.
+     * Sends all pages at once. That is safe for memory, because the pages count toward the node's
+     * limit on unsent responses until the client has read them.
      */
     private void send() {
         boolean hasValues = parts.whole.getContent() != RangeContent.RANGE_CONTENT_KEYS;

@@ -212,8 +212,8 @@ final class NodeStorageTest {
                 List.of(
                         "n1 removes n2, n3, whose disks may hold more, and gives up:",
                         "  default, and the other keyspaces of group 1: the writes after entry 2",
-                        "  orders: all keys, because n1 has no usable copy of them. Restore it, or see"
-                                + " 'kvctl keyspace recover'"),
+                        "  orders: all keys, because n1 has no usable copy of them. Restore it,"
+                                + " or see 'kvctl keyspace recover'"),
                 said);
         assertEquals("n1 is already the only member", survive());
         start(
