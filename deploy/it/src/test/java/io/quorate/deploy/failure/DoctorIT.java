@@ -236,7 +236,8 @@ class DoctorIT {
             throws Exception {
         // At this rate, no snapshot repairs the replica before the others are lost.
         try (var cluster =
-                        LocalCluster.started("doctor-last-" + diverges, 3, "--snapshot-rate=64KiB");
+                        LocalCluster.started(
+                                "doctor-last-" + diverges, 3, "--snapshot-rate=64KiB");
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             cluster.awaitNewestVersion();
             cluster.kvctl(0, "keyspace", "create", "logs", "--group", "new", "--copies", "3");
