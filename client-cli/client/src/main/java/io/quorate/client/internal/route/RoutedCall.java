@@ -29,7 +29,7 @@ import java.util.function.Function;
  * twice to the same group, except to group 1, which stores the routing table. Runs on the client's
  * event loop.
  *
- * @param the call within one group
+ * @param <C> the call within one group
  */
 public final class RoutedCall<C extends LoopTask> extends CallerTask {
 
