@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
 
 import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.core.NodeId;
@@ -37,7 +38,7 @@ class ArchitectureTest {
                     compiled(KvdCommandLine.class));
 
     private static final Path TEST = compiled(ArchitectureTest.class);
-    private static final JavaClasses PRODUCTION = new ClassFileImporter().importPaths(MAIN);
+    private static final JavaClasses PRODUCTION = importAll(MAIN);
 
     /** The production classes together with all offenders. */
     private static final JavaClasses WITH_OFFENDERS = withOffenders();
@@ -96,7 +97,13 @@ class ArchitectureTest {
         rules().flatMap(rule -> rule.offenders().stream())
                 .map(who -> TEST.resolve(who.getName().replace('.', '/') + ".class"))
                 .forEach(paths::add);
-        return new ClassFileImporter().importPaths(paths);
+        return importAll(paths);
+    }
+
+    /** Imports by URI, because {@code importPaths} skips jars, and Maven gives modules as jars. */
+    private static JavaClasses importAll(List<Path> paths) {
+        return new ClassFileImporter()
+                .importLocations(paths.stream().map(path -> Location.of(path.toUri())).toList());
     }
 
     private static Path compiled(Class<?> type) {
