@@ -27,9 +27,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes have reported about their groups and rings, over several rounds of polling. A
- * member counts as caught up once it has applied what was committed at the first round. Later
- * commits are ignored, because the members of a busy group are never all at the same index.
+ * What the nodes have reported about their consensus groups and rings (the replica sets of quorum
+ * keyspaces), over several rounds of polling. A member counts as caught up once it has applied what
+ * was committed at the first round. Later commits are ignored, because the members of a busy group
+ * are never all at the same index.
  */
 final class ClusterSurvey {
 
@@ -97,7 +98,10 @@ final class ClusterSurvey {
                                         caughtUp));
     }
 
-    /** The availability of a placed group that no node has reported. */
+    /**
+     * The availability of a placed group (one with replicas on only some members) about which no
+     * node has reported.
+     */
     GroupAvailability ofSilent(ReplicaSet set) {
         return new GroupAvailability(
                 NodeId.nodesOf(set.voters()),

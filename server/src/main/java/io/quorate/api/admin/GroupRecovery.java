@@ -38,8 +38,9 @@ import java.util.TreeSet;
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether this recovery applies to a keyspace: either its group is placed, or its group lives
-     * on all members and no member has an intact replica to repair from.
+     * Whether this recovery applies to a keyspace. It always applies if the keyspace's group is
+     * placed, that is, has replicas on selected members only. For a group that lives on all
+     * members, it applies only if no member has an intact replica to repair from.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
@@ -90,8 +91,9 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * A group's replica set. For a group that lives on all members, this is the replica set that
-     * the group would get on conversion to a placed group.
+     * A group's replica set. A group that lives on all members has none recorded. For such a group,
+     * returns the set that it would get on conversion to a placed group (one that lives on selected
+     * members).
      */
     private ReplicaSet replicasOf(KeyspaceLocation location) {
         int copies = Math.min(cluster().voters().size(), ReplicaSet.COPIES_MAX);
@@ -161,9 +163,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * The revision above which a lost group must restart: the high-water mark that group 1 has
-     * recorded. A cluster that was created by an older release may have recorded no mark for the
-     * group. In such a cluster, this method returns at least a conservative estimate.
+     * The revision above which a recreated group must start, so that it reuses none of the lost
+     * group's revisions. This is the revision high-water mark that group 1 has recorded. A cluster
+     * that was created by an older release may have recorded no mark for the group. In such a
+     * cluster, returns the higher of the mark and a conservative estimate.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();

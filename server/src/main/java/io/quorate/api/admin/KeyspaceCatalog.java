@@ -46,9 +46,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspace with this name, if it is one that group 1 must delete on its behalf: a quorum
-     * keyspace, a partitioned keyspace, or a keyspace whose placed group has lost its majority
-     * through member removals. None of these has a single working group that could delete it.
+     * The keyspace with this name, if group 1 has to delete it because the keyspace has no single
+     * working group that could. That applies to a quorum keyspace, a partitioned keyspace, and a
+     * keyspace whose group lives on selected members and has lost its majority through member
+     * removals.
      */
     Optional<Keyspace> deletedByDirectory(String name) {
         Members cluster = group.engineView().members();

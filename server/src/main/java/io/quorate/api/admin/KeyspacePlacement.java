@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses the nodes of new groups, partitions and rings, and those of a ring that is altered. Runs
- * on the event loop.
+ * Chooses the nodes for new consensus groups and partitions, and for new or altered rings (the
+ * replica sets of quorum keyspaces). Runs on the event loop.
  */
 record KeyspacePlacement(
         ServedGroup group,
@@ -65,7 +65,10 @@ record KeyspacePlacement(
         return route.withFirstRevision(floor == 0 ? 1 : floor);
     }
 
-    /** Chooses the nodes of a new placed group. Throws a gRPC error if too few can take it. */
+    /**
+     * Chooses the nodes of a new placed group (one that lives on selected members only). Throws a
+     * gRPC error if too few can take it.
+     */
     Route.InGroup newPlacedGroup(EngineKind engine, int copies) {
         return newPlacedGroups(1, engine, copies).getFirst();
     }
@@ -120,9 +123,10 @@ record KeyspacePlacement(
     }
 
     /**
-     * The members that may hold a replica of a ring. All voters qualify. If the cluster uses
-     * placement, so do the primary site's learners that already hold a replica or have room for
-     * one. Members that are draining or down are left out, if enough others remain.
+     * The members that may hold a replica of a quorum keyspace. All voters qualify. If the cluster
+     * places replicas on selected members, so do the primary site's learners that already hold a
+     * replica or have room for one. If enough others remain, the result leaves out members that are
+     * draining, and members that are down and hold no replica yet.
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {
         var hosts = new TreeSet<>(members.voters());

@@ -121,8 +121,9 @@ record KeyspacesService(
         Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
-                    // Check for an existing keyspace first. Otherwise its replicas could fill the
-                    // members, and the error would be "no room" instead of "exists".
+                    // Check whether the keyspace exists before placing its partitions. An existing
+                    // keyspace's replicas may already fill the members, and placing would then fail
+                    // with "no room" instead of "exists".
                     catalog.requireNoPartitions(keyspace.getName());
                     List<Route.InGroup> groups =
                             placement
@@ -319,8 +320,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps a call so that its response carries this keyspace description. Group 1's own record of
-     * a placed keyspace would wrongly show zero keys.
+     * Wraps a call so that its response carries the given keyspace description instead of group
+     * 1's. Group 1 does not count the keys of a keyspace that another group stores, so its
+     * description would wrongly show zero keys.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * What the services need to know about all groups of this node. Use it on the event loop.
  *
  * @param groups the consensus groups that this node holds, ascending
- * @param rings the rings that this node holds, ascending
+ * @param rings the rings (replicas of quorum keyspaces) that this node holds, ascending
  * @param haveSyncedMembers whether every group has completed the last change of the members
  * @param problems this node's problems, such as a full disk, as phrases to print after its name
  * @param takesPlainPeers whether this node's peer port accepts connections without TLS from other

@@ -40,8 +40,7 @@ final class NameRelease {
 
     /**
      * Called when this node stops serving the group. If the group's keyspace was deleted, its name
-     * can now be reused. So this method sends the responses to the delete requests, which were held
-     * back until now.
+     * can now be reused. So this method sends the delayed responses to the delete requests.
      */
     void ended() {
         end.complete(null);

@@ -208,8 +208,8 @@ record PlacementService(
 
     /**
      * Throws a gRPC error if a group that lives on all members has not caught up with the cluster's
-     * membership. Converting it to a placed group makes the cluster's members its replicas, so they
-     * must all be in the group already.
+     * membership. Converting such a group to a placed group (one with an explicit replica set)
+     * records all cluster members as its replicas. So they must all have joined the group already.
      */
     private void requireAllMembers(GroupId id) {
         if (directory()

@@ -7,7 +7,10 @@ import io.quorate.core.state.KeyValueMachine;
 /** Refuses a feature until all members support it, as during a rolling upgrade. */
 record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
-    /** Throws a gRPC error unless the cluster can have placed groups. */
+    /**
+     * Throws a gRPC error unless the cluster can have placed groups, which live on selected members
+     * only.
+     */
     void requirePlacement() {
         require("placement", ClusterVersion.WITH_PLACEMENT);
     }

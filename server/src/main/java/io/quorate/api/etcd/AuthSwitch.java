@@ -47,7 +47,8 @@ final class AuthSwitch {
     /**
      * Prepares for a change of users or roles, and completes when the change can be attempted. Such
      * a change needs authentication to be on. If it is off, this method turns it on in open mode,
-     * where anonymous callers have the role root. It stays off if the change would fail anyway.
+     * where anonymous callers have the role root. Authentication stays off if {@code canSucceed}
+     * says that the change would fail anyway.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.waits().caughtUp().thenCompose(_ -> open(call, canSucceed));
@@ -93,7 +94,10 @@ final class AuthSwitch {
                 .thenApply(isOn -> response.setHeader(call.header()).setEnabled(isOn).build());
     }
 
-    /** Serves etcd's AuthEnable: revokes all roles of user "anonymous", so callers must sign in. */
+    /**
+     * Serves etcd's AuthEnable. Callers who have not signed in act as the user "anonymous", so this
+     * method forces them to sign in by revoking all of that user's roles.
+     */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.waits()
                 .caughtUp()

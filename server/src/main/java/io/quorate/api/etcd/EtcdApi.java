@@ -478,11 +478,11 @@ public final class EtcdApi {
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // If this member has lost its leader, refuse a sign-in so that the client tries another
+        // If this member has lost its leader, refuse a sign-in, so that the client tries another
         // member. etcd's Go client signs in before each new stream, and other members may not
-        // recognize an auth token issued here. Skip this if any user has a home keyspace (one that
-        // its etcd calls use by default): that keyspace's group may work while group 1 has no
-        // leader.
+        // recognize an auth token issued here. But allow the sign-in if any user has a home
+        // keyspace (the default for that user's etcd calls). That keyspace's group may still work
+        // while group 1, which stores the users, has no leader.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

@@ -304,8 +304,8 @@ final class EtcdAuth {
     }
 
     /**
-     * Sends a change to users or roles. Three errors are replaced by the etcd error {@code ofName}:
-     * the user or role already exists, it does not exist, or authentication is off.
+     * Sends a change to users or roles. The call fails with the etcd error {@code ofName} in three
+     * cases: the user or role already exists, it does not exist, or authentication is off.
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

@@ -19,8 +19,9 @@ final class EtcdAvailability {
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * How long reads that need no leader still wait for a starting member to find one. If the group
-     * has a leader, the member finds it within this time, so its first response is up to date.
+     * For this long after a member starts, even reads that need no leader wait for the member to
+     * find one. If the group has a leader, the member finds it within this time, so the member's
+     * first response is up to date.
      */
     private static final long STARTING_LOCAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -27,7 +27,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Translates Quorate's errors into etcd's. Must wrap every interceptor that may refuse a call.
+ * Translates Quorate's errors into etcd's. This interceptor must wrap every interceptor that may
+ * refuse a call, so that it translates those refusals too.
  *
  * @param isExcluded whether this node was removed from the cluster, or has lost its disk
  */
@@ -83,9 +84,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
-        // After a "no leader" error, etcd's clients never reopen a stream. So report a timeout
-        // instead, unless the client set the require-leader header. Also report a timeout if this
-        // member is shutting down, was removed or has lost its disk.
+        // etcd's clients never reopen a stream that failed with "no leader", so report a timeout
+        // instead. Keep "no leader" only if the client set the require-leader header, and this
+        // member is not shutting down, was not removed and has not lost its disk.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;
@@ -107,7 +108,10 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         return isOfDeleted ? ErrorReason.COMPACTED : detail.getReason();
     }
 
-    /** The etcd error for a Quorate reason: from the error table, unless it depends on the call. */
+    /**
+     * The etcd error for a Quorate error reason. It comes from {@link ApiError}, except for a few
+     * reasons whose etcd error depends on the method or the headers.
+     */
     private static Optional<EtcdError> of(
             ErrorReason reason, MethodDescriptor<?, ?> method, Metadata headers) {
         String name = method.getBareMethodName();

@@ -121,8 +121,9 @@ public final class EtcdGroup {
 
     /**
      * Whether this node seems cut off from the network: it is not the leader, and has heard from no
-     * other member for a little longer than their ping interval. Unlike the loss of a leader, this
-     * signal is not triggered by an election, and not delayed by a busy machine.
+     * other member for 1.25 times {@link #electionNanos()}, although each member pings it once a
+     * second. Unlike {@link #hasLostLeader}, this check is not triggered by an election, and not
+     * delayed by a busy machine.
      */
     boolean isCutOff() {
         return membership.silenceNanos().getAsLong() >= electionNanos * 5 / 4 && !engine.leads();

@@ -59,8 +59,10 @@ final class EtcdKeyspaces {
 
     /**
      * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for it. For a stream
-     * with the require-leader header, also waits for a leader to be elected. A forwarded stream
-     * fails with "no leader" only if this wait times out: see {@link ResumableStream}.
+     * with the require-leader header, also waits for a leader to be elected. If a stream is
+     * forwarded to another member, only a timeout of this wait gives the client "no leader".
+     * {@link ResumableStream} replaces the other member's "no leader" errors, so that the client
+     * reopens the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -155,7 +157,8 @@ final class EtcdKeyspaces {
 
     /**
      * The keyspace that a health check asks about. On a port dedicated to one keyspace the check
-     * needs no credential, so the error does not reveal the keyspace's name.
+     * needs no credential. Because anybody can make that check, its "not found" error omits the
+     * keyspace's name.
      */
     CompletableFuture<SelectedKeyspace> ofHealthCheck(EtcdCaller caller) {
         if (caller.portKeyspace().isEmpty()) return select(caller);

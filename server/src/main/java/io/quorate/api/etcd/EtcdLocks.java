@@ -223,7 +223,8 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // INVALID means an oversized value or a bad leader key. Report the latter as "not leader".
+        // Quorate returns INVALID for an oversized value or a bad leader key. If the value is
+        // within the size limit, the key must be bad, so report etcd's "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

@@ -119,8 +119,8 @@ final class EtcdTxn {
 
     /**
      * Whether a read at this negative revision must fail as "compacted", as it does in etcd. Inside
-     * a transaction, etcd rejects revisions below -1, and once it has compacted, also -1 itself.
-     * Outside transactions, etcd does not make this check.
+     * a transaction, etcd rejects revisions below -1. After its first compaction, etcd rejects -1
+     * too. Outside transactions, etcd does not make this check.
      */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().group().state.compactedRevision() == 0 ? -1 : 0);

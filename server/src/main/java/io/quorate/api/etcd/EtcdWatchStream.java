@@ -41,7 +41,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     private final Map<Long, EtcdWatch> watches = new LinkedHashMap<>();
     private final Set<EtcdWatch> blocked = new LinkedHashSet<>();
 
-    /** The watches that have yet to report their progress. */
+    /** The watches that were asked for their progress, and have not responded yet. */
     private final Set<EtcdWatch> awaited = new HashSet<>();
 
     /**

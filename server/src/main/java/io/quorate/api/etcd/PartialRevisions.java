@@ -22,8 +22,9 @@ import java.util.function.BooleanSupplier;
 final class PartialRevisions {
 
     /**
-     * Each group's watches may always buffer the node's limit ({@code bytesMax}) divided by this
-     * number, even if other groups have used up that limit.
+     * Sets each group's guaranteed share of the buffer memory: the node's limit ({@code bytesMax})
+     * divided by this number. A group's watches may buffer that share even if other groups have
+     * used up the limit, until the node's total exceeds twice the limit.
      */
     private static final int GUARANTEED_DIVISOR = 16;
 

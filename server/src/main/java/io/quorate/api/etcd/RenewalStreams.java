@@ -35,8 +35,9 @@ final class RenewalStreams {
     static final long CHECK_MILLIS = 50;
 
     /**
-     * The fraction of a lease's TTL for which a renewal may go unanswered. Clients renew after a
-     * third of the TTL, and need up to a second more for their timers and a new stream.
+     * The fraction of a lease's TTL for which a renewal may go unanswered. The stream is then
+     * closed. The fraction must leave time to renew elsewhere: a client renews only after a third
+     * of the TTL, and needs up to another second for its timers and for opening a new stream.
      */
     private static final double UNANSWERED_SHARE_MAX = 0.4;
 
@@ -113,12 +114,16 @@ final class RenewalStreams {
         }
 
         /**
-         * How long a renewal may go unanswered before the stream is closed. The limit is short if
-         * this node seems cut off, or group 1 has lost its leader. Either suggests a network
-         * partition, which group 1 notices first because it has the shortest timeouts. Even then
-         * the limit is not zero, because the lease's own group may still work. Without a sign of a
-         * partition, the limit is longer than an election. A forwarded stream always has a limit,
-         * because the member to which this node forwards may hang.
+         * How long a renewal may go unanswered before the stream is closed.
+         *
+         * <p>The limit is short if a network partition is likely: this node seems cut off, or group
+         * 1 has lost its leader. Group 1 has the shortest timeouts, so it notices a partition
+         * first. Even then the limit is not zero, because the group that stores the lease may still
+         * work.
+         *
+         * <p>Otherwise the limit is a fraction of the lease's TTL, but longer than an election.
+         * Until a TTL is known, only a forwarded stream has a limit, because the member to which
+         * this node forwards may hang.
          */
         private long unansweredNanosMax() {
             if (first.isCutOff()) return first.electionNanos() / 10;

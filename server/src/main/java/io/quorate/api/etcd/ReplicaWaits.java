@@ -81,9 +81,9 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
-     * "no revision". If group 1 is empty, a no-op change to the default keyspace's limits creates
-     * revision 1. Any other empty group is told to skip to revision 1; it stays at 0 if the caller
-     * has read permission only.
+     * "no revision". If the store is still at revision 0, this method advances it: in group 1 with
+     * a write that changes nothing, and in other groups with a SkipRevisions call. That call is
+     * denied to a caller who may only read, and the revision then stays 0.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);

@@ -14,7 +14,8 @@ import io.quorate.v1.ErrorReason;
 /**
  * Chooses the error with which a stream ends, because the error decides whether etcd clients resume
  * the stream. They should resume if the serving replica has moved or died. They must not if the
- * user's home keyspace has changed. Runs on the event loop.
+ * user's home keyspace (the default for that user's etcd calls) has changed. Runs on the event
+ * loop.
  */
 final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 

@@ -221,8 +221,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether to retry after this failure. A write refused for overload is not retried, because its
-     * client may have given up. A write refused because its key is locked is retried.
+     * Whether to retry after this failure. A write that was refused for overload is not retried,
+     * because its client may have given up. The exception is a write whose key is locked: it is
+     * also refused as OVERLOADED, but is retried.
      */
     private boolean isTransient(ErrorDetail detail) {
         if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();

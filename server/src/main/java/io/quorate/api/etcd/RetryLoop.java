@@ -71,7 +71,8 @@ final class RetryLoop<T> {
             return;
         }
         long millis = Math.max(PAUSE_MILLIS, GrpcErrors.detailOf(failure).getRetryAfterMs());
-        // In a future, even an unexpected exception of the attempt reaches the result.
+        // Run the next attempt in thenCompose, not directly in the timer task. Then even an
+        // unexpected exception from the attempt completes the result, instead of being lost.
         var paused = new CompletableFuture<Void>();
         var _ = paused.thenCompose(_ -> attempt.get()).whenComplete(this::ended);
         var _ = loop.schedule(() -> paused.complete(null), millis, TimeUnit.MILLISECONDS);

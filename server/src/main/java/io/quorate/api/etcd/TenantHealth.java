@@ -27,8 +27,9 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // Skip the keyspace lookup for a probe that presents a node's certificate: a node has no
-        // home keyspace, and the probe must not wait for group 1.
+        // Skip the keyspace lookup for a probe that presents a node's certificate. The lookup finds
+        // the keyspace assigned to a user, and a node has none. Also, the lookup may wait for
+        // group 1, which such a probe must not do.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);

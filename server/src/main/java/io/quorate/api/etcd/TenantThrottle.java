@@ -26,7 +26,7 @@ final class TenantThrottle {
 
     /**
      * When a slow call lowers the rate limit, the new limit is a fraction of the measured
-     * throughput. That throughput counts as at least this value, so that one slow call during a
+     * throughput. A lower measurement is raised to this value first, so that one slow call during a
      * small burst does not throttle tenants hard.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
@@ -55,7 +55,10 @@ final class TenantThrottle {
     private double rateAtCut = Double.POSITIVE_INFINITY;
     private long cutAt;
 
-    /** A slow call that started before this time may be blamed on some tenant's large messages. */
+    /**
+     * One second after the last large message of any tenant. If a call started before this time and
+     * was slow, large messages are assumed to be the cause.
+     */
     private long largeUntil;
 
     /**
@@ -99,8 +102,8 @@ final class TenantThrottle {
         private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
 
         /**
-         * The dequeued call that is still running. The next call waits for it to end, because only
-         * then is its size known.
+         * The delayed call that has left the queue and is still running. The next queued call waits
+         * for it to end, because the next delay depends on the size of the running call's messages.
          */
         private Optional<Runnable> running = Optional.empty();
 
@@ -162,8 +165,8 @@ final class TenantThrottle {
 
         /**
          * Records that the tenant transferred a message, without charging it to the rate limit.
-         * Charging messages that are never delayed, such as watch events, could starve the tenant's
-         * range reads.
+         * This is for messages that the throttle never delays, such as watch events. If they were
+         * charged, they could use up the whole limit and starve the tenant's range reads.
          */
         void moved(int bytes) {
             if (bytes < LARGE_BYTES) return;

@@ -122,7 +122,10 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         return !client.isActive();
     }
 
-    /** Closes the stream on a client's reset. Otherwise unread frames would keep it active. */
+    /**
+     * Closes the client's stream when the client resets it. Otherwise the stream's Netty channel
+     * would stay active as long as it has unread frames.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (!(event instanceof Http2ResetFrame)) return;

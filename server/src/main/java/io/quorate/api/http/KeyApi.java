@@ -193,9 +193,10 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
         }
 
         /**
-         * The group to send a range or watch to. A client that resumes one passes the group from
-         * its last response. A keyspace that was deleted and recreated has a different group, so
-         * the request then fails instead of reading the new keyspace.
+         * The consensus group to which a range read or watch is sent. To resume a read or watch, a
+         * client passes the group from its last response. If the keyspace was deleted and recreated
+         * meanwhile, it has a different group, so the request fails instead of reading the new
+         * keyspace.
          */
         private String group() {
             return query.number("group").map(String::valueOf).orElse(GroupHeader.AUTO);

@@ -126,7 +126,10 @@ final class KeyResponses {
         }
     }
 
-    /** Writes a key's value as raw bytes, or its siblings as JSON. */
+    /**
+     * Writes a key's value as raw bytes. If the key has several concurrent values (siblings),
+     * writes them as JSON.
+     */
     private static void get(GetResponse found, ResponseWriter out) {
         HttpHeaders headers;
         if (found.hasKv()) {

@@ -132,9 +132,9 @@ public record AccountChanges(
 
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
-        // An etcd client's "add user root" arrives here, because root already exists. If the client
-        // gives no password, store the NO_PASSWORD marker instead of an empty hash, so that the
-        // etcd API can tell that root was added.
+        // Quorate creates root automatically, so an etcd client's "add user root" only sets root's
+        // password, and arrives here. If the client gives no password, store the NO_PASSWORD marker
+        // instead of an empty hash, so that the etcd API can tell that root was added.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->
