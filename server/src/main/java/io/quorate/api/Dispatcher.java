@@ -127,7 +127,8 @@ public record Dispatcher(
         private Optional<Q> first = Optional.empty();
 
         /**
-         * Whether this node's last attempt to catch up with the leader of group 1 has succeeded.
+         * Whether this node's last attempt to catch up on users and keyspaces succeeded. It gets
+         * them from the leader of group 1, the consensus group that stores them.
          */
         private boolean hasCaughtUp;
 
@@ -166,7 +167,8 @@ public record Dispatcher(
         /** Runs the steps of one request. */
         @Override
         public void onMessage(Q request) {
-            // The request may have waited in its socket while the event loop was paused.
+            // Backdate the request's arrival by the time that it may have waited in its socket
+            // while the event loop was paused.
             long arrivedNanos = System.nanoTime() - checks.pausedNanos().getAsLong();
             steps.run(
                     () -> chooseGroup(request),
@@ -217,9 +219,9 @@ public record Dispatcher(
         }
 
         private void startReading() {
-            // Once the caller is identified, the memory limits for unauthenticated calls no longer
-            // apply. An etcd call starts under those limits if this node lags and does not know the
-            // caller's credential yet.
+            // Once the caller is identified, lift the memory limits for unauthenticated calls. An
+            // etcd call with a valid credential can start under those limits, if this node lags and
+            // has not learned of the credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
@@ -335,8 +337,9 @@ public record Dispatcher(
         }
 
         /**
-         * A call's single request is not served until the client half-closes. By then, rights may
-         * have changed or the token may have expired.
+         * Authorizes a single-request call again if its authorization is out of date. Such a call
+         * is not served until the client half-closes. By then, permissions may have changed or the
+         * token may have expired.
          */
         private void authorizeAgainIfOutdated() {
             if (first.isPresent() && authorizer.isOutdated()) authorize(first);

@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The gRPC services of one consensus group or ring at this node. Runs on the event loop.
+ * The gRPC services of one consensus group or ring (the leaderless replicas of a quorum keyspace)
+ * at this node. Runs on the event loop.
  *
  * @param services the group's services. The node refuses calls to any other method
  * @param otherLeader the group's leader, if it is known and is not this node. A ring has none

@@ -51,8 +51,9 @@ public record HeaderChecks(
         if (cluster != null && !cluster.equals(ClusterHeader.text(clusterId)))
             throw lost.orElseGet(() -> wrongCluster(cluster));
 
-        // The epoch rises at each failover or restore. Refuse a client that has seen a later epoch
-        // than this node has: another site may have been promoted without this node knowing.
+        // The epoch rises each time a standby site is promoted or the cluster is restored. Refuse a
+        // client that has seen a later epoch than this node has: another site may have been
+        // promoted without this node knowing.
         long epoch = EpochHeader.of(headers);
         if (epoch > 0 && isBeforeEpoch.test(epoch)) throw GrpcErrors.epochNotReached(epoch);
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * The keyspace to use for a call's requests that do not name one. It comes from the call's keyspace
- * header, or else is the user's home keyspace. Runs on the event loop.
+ * header, or else is the user's home (default) keyspace. Runs on the event loop.
  */
 final class KeyspaceSelection {
 
@@ -63,8 +63,9 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Refuses a Java client that named no keyspace, although its user's home (default) keyspace is
-     * outside group 1. That client routes its calls itself, and would keep sending them to group 1.
+     * The error for a request that names no keyspace, if the user's home (default) keyspace is
+     * outside group 1 and the client chooses groups itself, as the Java client does. Such a client
+     * would keep sending these requests to group 1. Empty for any other request.
      */
     Optional<StatusRuntimeException> whyMustBeNamed() {
         return needsName
@@ -72,7 +73,10 @@ final class KeyspaceSelection {
                 : Optional.empty();
     }
 
-    /** Writes the keyspace's name into each request, before the audit log and the checks see it. */
+    /**
+     * Wraps a listener so that each request that names no keyspace gets the selected keyspace's
+     * name, before the request is audited or authorized.
+     */
     <Q> ServerCall.Listener<Q> filling(ServerCall.Listener<Q> next) {
         if (!isPossible) return next;
         return new SimpleForwardingServerCallListener<>(next) {

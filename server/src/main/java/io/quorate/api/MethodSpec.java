@@ -56,8 +56,8 @@ public record MethodSpec<Q>(
         /** Only the leader serves the method, so followers forward its calls. */
         AT_LEADER,
         /**
-         * The method concerns the called member's own replica, so the call is not passed to another
-         * replica.
+         * The method is about the replica on the member that receives the call, so the call is not
+         * forwarded to another replica.
          */
         OF_MEMBER,
         /**
@@ -72,7 +72,10 @@ public record MethodSpec<Q>(
         OF_ETCD,
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
-        /** The method changes no data. If its response is dropped, the call fails as "not done". */
+        /**
+         * The method changes no data. So if the server drops the response, the error can tell the
+         * client that the call had no effect ("not done").
+         */
         READ_ONLY
     }
 
@@ -85,7 +88,10 @@ public record MethodSpec<Q>(
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
-        /** No keyspace: the request goes to the group in its header, or else group 1. */
+        /**
+         * The target of a request that is not routed by keyspace. The request goes to the group
+         * that the call's header names, or else to group 1.
+         */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);
 
@@ -120,7 +126,10 @@ public record MethodSpec<Q>(
                 RequestCost.Kind.ORDINARY);
     }
 
-    /** The spec by which a call of etcd's API is forwarded to a replica of its keyspace. */
+    /**
+     * The spec for a method of etcd's API, used when this node forwards the call to a node that has
+     * a replica of the call's keyspace.
+     */
     public static <Q> MethodSpec<Q> ofEtcd(MethodDescriptor<Q, ?> method) {
         return new MethodSpec<>(
                 method,

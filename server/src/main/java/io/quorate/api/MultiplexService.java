@@ -30,8 +30,8 @@ public final class MultiplexService {
     }
 
     /**
-     * The gRPC service definition. Install the memory limiter in front: this service reads requests
-     * before authentication.
+     * The gRPC service definition. The caller must wrap it in the memory-limiting interceptor,
+     * because this service reads requests before their sender is authenticated.
      */
     public ServerServiceDefinition service() {
         return ServerServiceDefinition.builder(MultiplexerGrpc.getServiceDescriptor())

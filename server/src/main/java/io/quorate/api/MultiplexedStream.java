@@ -93,7 +93,7 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private boolean hasClientEnded;
     private boolean isClosed;
 
-    /** The error with which the stream ends after its last pipeline. */
+    /** The error with which this stream will end, once all its pipelines have ended. */
     private Optional<StatusRuntimeException> refusal = Optional.empty();
 
     MultiplexedStream(
@@ -213,8 +213,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private void open(long id, PipelineRequestFrame.Open fields) {
         var metadata = new Metadata();
         metadata.merge(headers);
-        // The pipeline's own headers override the stream's, because the last value of a repeated
-        // header counts.
+        // Add the pipeline's own headers after the stream's. They then override the stream's,
+        // because gRPC's Metadata.get returns the last value of a repeated header.
         if (fields.getGroup() != 0)
             metadata.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
         if (fields.getRedirect()) RedirectHeader.addTo(metadata);

@@ -72,7 +72,9 @@ public final class Router {
          * direct access to a replica's revision and history.
          */
         REPLICA,
-        /** On this node, once it has opened the keyspace's new group. */
+        /**
+         * On this node, but later: the node has not opened its replica of the keyspace's group yet.
+         */
         LOCAL_LATER
     }
 
@@ -157,8 +159,8 @@ public final class Router {
     }
 
     /**
-     * Routes an unsplit call, or one part of a split call, by rule 2, and rules 4 to 7 of {@link
-     * #route}.
+     * Routes an unsplit call, or one part of a split call. Applies the rules listed at
+     * {@link #route}, except those for splitting a call and for a call that was already forwarded.
      */
     <Q, A> CallRoute<Q, A> routeInGroup(
             MethodSpec<Q> spec,
@@ -205,14 +207,14 @@ public final class Router {
     }
 
     /**
-     * The replica set to which the call must be forwarded; empty if the group is not placed, or if
-     * this node can serve the call itself.
+     * The nodes that hold the group's replicas, if the call must be forwarded to one of them. Empty
+     * if the group is not placed (restricted to some nodes), or if this node can serve the call.
      */
     private Optional<ReplicaSet> placedElsewhere(MethodSpec<?> spec, GroupId id) {
         if (id.isFirst()) return Optional.empty();
         HostedGroup group = groups.get(id);
-        // An etcd call is never served here: it gets this far only if routeEtcd has decided to
-        // forward it to a replica.
+        // Never treat a call of etcd's API as local. Such a call reaches this method only if
+        // routeEtcd has already decided to forward it to another node.
         boolean isServedHere =
                 group != null
                         && !spec.is(Trait.OF_ETCD)
@@ -223,7 +225,8 @@ public final class Router {
     }
 
     /**
-     * Routes a call to a node of a placed group, or redirects a client that can go there itself.
+     * Routes a call to one of the nodes that hold the group's replicas. If the client follows
+     * redirects, this may instead throw an error that redirects it to the group's leader.
      */
     private <Q, A> CallRoute<Q, A> toReplica(
             MethodSpec<Q> spec, GroupId group, ReplicaSet placed, Metadata headers) {
@@ -231,7 +234,8 @@ public final class Router {
         if (spec.is(Trait.OF_MEMBER)) throw errors.noReplica(placed.nodes());
         boolean isStream = spec.method().getType() == MethodType.SERVER_STREAMING;
         boolean isRead = isStream || spec.is(Trait.READ_ONLY);
-        // The Java client does not follow the redirect of a stream, such as a watch.
+        // Forward a stream, such as a watch, instead of redirecting it: the Java client does not
+        // follow redirects for streams.
         if (RedirectHeader.isIn(headers) && !isStream) {
             var redirect = replicas.redirect(placed, isRead && !spec.is(Trait.AT_LEADER), errors);
             if (redirect.isPresent()) throw redirect.get();
@@ -277,7 +281,10 @@ public final class Router {
                 && placedElsewhere(spec, group).isEmpty();
     }
 
-    /** Why a later request of a stream cannot follow the stream's route; empty if it can. */
+    /**
+     * The error for a stream's request that has keys outside the partition of the stream's group;
+     * empty if that group can serve the request.
+     */
     Optional<StatusRuntimeException> whyNotInStream(GroupId group, Object request) {
         return splitter.whyNotIn(group, request);
     }
@@ -327,7 +334,8 @@ public final class Router {
     }
 
     /**
-     * Whether a placed group has a leader, according to the status reports of the group's nodes.
+     * Whether a group that is placed on other nodes has a leader, according to the status reports
+     * of those nodes.
      */
     public boolean hasLeaderElsewhere(GroupId group) {
         return directory
@@ -348,18 +356,21 @@ public final class Router {
     }
 
     /**
-     * The group of a call before its request is read.
+     * Chooses a call's group before its request is read: {@code named} if the client does its own
+     * routing, and otherwise {@code selected}.
      *
      * @param named the group that the call's headers name, by default group 1
-     * @param selected the group of the keyspace that a header or the user's home selects
+     * @param selected the group of the keyspace that the call's keyspace header names, or else of
+     *     the user's home (default) keyspace
      */
     static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
         return RoutingHeaders.isRoutedByClient(headers) ? named : selected;
     }
 
     /**
-     * The group of a request's keyspace, or the lowest group if it names several. The directory
-     * does not list the keyspaces of group 1, so that group also gets every unknown name.
+     * The group of a request's keyspace; for several keyspaces, the lowest-numbered of their
+     * groups. The keyspace directory lists only keyspaces outside group 1, so any name that it does
+     * not list maps to group 1.
      */
     GroupId groupOf(Target target) {
         return inLowestGroup(target)
@@ -410,7 +421,7 @@ public final class Router {
         groups.remove(group).calls().onStop().run();
     }
 
-    /** Routes no more calls to leaders or replicas, and stops the services of all groups. */
+    /** Stops forwarding new calls to leaders or replicas, and stops all groups' services. */
     void stop() {
         isStopping = true;
         groups.values().forEach(group -> group.calls().onStop().run());

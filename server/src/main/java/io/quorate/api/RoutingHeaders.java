@@ -53,14 +53,15 @@ final class RoutingHeaders {
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
         // Send exactly-once writes to group 1, whatever their keyspace: a client id is valid in
-        // only one group. Do the same for session requests, unless they ask for automatic routing:
-        // the Java client 0.1.0 assumes that a session's revisions all come from group 1. If the
-        // keyspace is in another group, group 1 returns an error that tells the client which header
-        // to set.
+        // only one group. Also send session-consistent requests there, unless their group header
+        // asks for automatic routing: the Java client 0.1.0 assumes that a session's revisions all
+        // come from group 1. If the keyspace is in another group, group 1 returns an error that
+        // tells the client which header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum keyspace: the client omits the required
-        // quorum options and causal contexts until it knows that the keyspace is one. The request
-        // goes to group 1 instead, whose error tells the client the keyspace's kind.
+        // Do not route a Java client's request to a quorum keyspace. Such a keyspace requires
+        // quorum options and causal contexts, which the client sends only once it knows the
+        // keyspace's kind. The request goes to group 1 instead, whose error tells the client that
+        // kind.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }
 
@@ -68,7 +69,10 @@ final class RoutingHeaders {
         return headers.containsKey(GroupHeader.KEY) && !isAuto(headers);
     }
 
-    /** The Java client always sends the cluster's id, and never asks for automatic routing. */
+    /**
+     * Whether the call may come from the Java client. That client always sends the cluster id
+     * header, and never asks for automatic routing.
+     */
     private static boolean mayBeJavaClient(Metadata headers) {
         return headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
     }

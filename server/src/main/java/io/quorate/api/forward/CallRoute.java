@@ -20,14 +20,17 @@ public sealed interface CallRoute<Q, A> {
     record Leader<Q, A>(GroupId group, Member leader) implements CallRoute<Q, A> {}
 
     /**
-     * The call's group is placed on other nodes, and one of them gets the call.
+     * Only other nodes have replicas of the call's group, so the call goes to one of those nodes.
      *
      * @param isRead whether the call changes nothing, so that it may be repeated after any failure
      */
     record Replica<Q, A>(GroupId group, Member node, ReplicaSet replicas, boolean isRead)
             implements CallRoute<Q, A> {}
 
-    /** The client has named another member, as it does to ask each member for its status. */
+    /**
+     * A header of the call names another member, so the call goes there. A client uses this header,
+     * for example, to ask each member for its status.
+     */
     record NamedMember<Q, A>(GroupId group, Member member) implements CallRoute<Q, A> {}
 
     /**

@@ -95,8 +95,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean hidesRedirects;
 
     /**
-     * Begins to forward a call to a member that need not be the leader. {@code unreachable} gives
-     * the error if the call does not reach that member.
+     * Begins to forward a call to {@code target}. This class calls the target "the leader", but it
+     * may be any member. {@code unreachable} gives the error if the call does not reach it.
      */
     ForwardedCall(
             ForwardingChannels channels,
@@ -159,8 +159,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Stops forwarding a stream. Waits for the leader's responses to all forwarded requests before
-     * sending the error. Otherwise the client would assume that those requests had no effect.
+     * Stops forwarding a stream, and ends it with an error. An error tells the client that its
+     * unanswered requests had no effect. So unless the stream is read-only, the error is sent only
+     * after the leader has answered all forwarded requests.
      */
     void endEarly(Failure why) {
         if (isRead && !isCancelled) {
@@ -310,9 +311,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The error for a forwarded call that the leader has not answered. A stream that reached the
-     * leader gets its gRPC status unchanged. That stream's pending operations may have taken
-     * effect, but an API error would tell the client that none did.
+     * The error for a forwarded call that the leader has not answered. If a stream of writes has
+     * reached the leader, the stream's gRPC status is passed on unchanged. Its unanswered
+     * operations may have taken effect, and one of Quorate's own errors would tell the client that
+     * none did.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -37,8 +37,8 @@ public final class Forwarder {
             Metadata.Key.of("quorate-answered", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The client's headers that are passed along when a call is forwarded to a replica of a placed
-     * group.
+     * The client's headers that are passed along when this node forwards a call because it has no
+     * replica of the call's group.
      */
     private static final Set<Metadata.Key<?>> FOR_REPLICAS =
             Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);

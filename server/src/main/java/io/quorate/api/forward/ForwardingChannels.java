@@ -31,8 +31,9 @@ import java.util.concurrent.TimeUnit;
 public final class ForwardingChannels {
 
     /**
-     * The idle timeout. It is shorter than the leader's, so that this node closes first: if the
-     * leader closed a connection just as a call was sent, the call's outcome would be unknown.
+     * How long an unused connection stays open. This is shorter than the leader's idle timeout, so
+     * that this node closes first. If the leader closed a connection just as a call was sent, the
+     * call's outcome would be unknown.
      */
     private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
 
@@ -71,12 +72,13 @@ public final class ForwardingChannels {
             cached = open(leader);
             open.put(leader.id(), cached);
         }
-        // Reconnect at once: the backoff may stem from an outage before the target became leader.
+        // Skip gRPC's reconnect backoff. It may be left over from an outage that ended before this
+        // member became the leader.
         cached.target().channel().resetConnectBackoff();
         return Optional.of(cached.target());
     }
 
-    /** Whether a member's address is valid. Release 0.1.0 accepted some that are not. */
+    /** Whether a member's address is valid. Release 0.1.0 accepted invalid member addresses. */
     public boolean canDial(Member member) {
         CachedChannel cached = open.get(member.id());
         return (cached != null && cached.address().equals(member.address()))

@@ -13,8 +13,9 @@ import java.util.Optional;
 public final class LargeResponseHeader {
 
     /**
-     * Responses up to this size get no size header. It equals gRPC's largest flow-control window,
-     * so such a response may arrive in full before the receiver requests it.
+     * Responses up to this size get no size header. The size equals gRPC's largest flow-control
+     * window. So such a response may arrive in full before the forwarding member asks for it, and
+     * delaying the read would save no memory.
      */
     private static final int UNANNOUNCED_BYTES_MAX = 8 << 20;
 

@@ -64,7 +64,7 @@ public record GroupContext(
     }
 
     /**
-     * The callback that responds to a call when a change of the members or of the leader ends.
+     * The callback that responds to a call when its membership change or leadership transfer ends.
      *
      * @param response builds the response from its header and the current leader
      */

@@ -79,8 +79,9 @@ public record KeyspaceResolver(
 
     /**
      * Whether a revision of group 1 may belong to an earlier, deleted keyspace with the same name.
-     * This is decided by the revision high-water mark recorded for the name. Deletions before
-     * cluster version 10 recorded no mark.
+     * It may if it precedes the current keyspace's creation, and does not exceed the upper bound
+     * that group 1 records for the revisions of keyspaces with this name. No such bound was
+     * recorded for a keyspace deleted before cluster version 10.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
@@ -227,9 +228,8 @@ public record KeyspaceResolver(
                     }
 
                     // Redirects the client if the keyspace belongs to another group, and otherwise
-                    // reports the failure. Each group numbers its revisions separately, so a read
-                    // sent to the wrong group may fail just because it asks for a revision of the
-                    // right one.
+                    // reports the failure. Each group numbers its revisions separately. So the read
+                    // may have failed only because its revision is one of the other group's.
                     @Override
                     public void failed(Failure why) {
                         if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));

@@ -129,7 +129,10 @@ public sealed interface ReadLevel {
         }
     }
 
-    /** A local read that waits until this node has applied all that the session has seen. */
+    /**
+     * A session-consistent read. It waits until this node has applied every write that the client's
+     * session has seen, and then reads the local state.
+     */
     record Session(
             SessionTokenState token,
             List<SessionGuarantee> guarantees,

@@ -96,9 +96,9 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. If the rejection means that an
-     * earlier attempt was applied but its result is lost, the error also carries a response header
-     * with the revision.
+     * The error for a command that the state machine rejected. A retry may be rejected because an
+     * earlier attempt of the same command was applied, but its result is lost. In that case the
+     * error also carries a response header with the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection);

@@ -54,7 +54,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Assembles the services of one consensus group or ring. */
+/** Assembles the gRPC services of one consensus group, or of one quorum keyspace (a ring). */
 final class GroupServices {
 
     final GroupCalls calls;
@@ -134,7 +134,7 @@ final class GroupServices {
                 RolesGrpc.bindService(new RolesService(changes)));
     }
 
-    /** The services of a ring. Every member serves them, whether it is a replica or not. */
+    /** The services of a quorum keyspace. Every member serves them, even one without a replica. */
     static GroupCalls ofRing(
             ServiceContext node, SnapshotReads backups, ServedRing ring, SnapshotSource snapshots) {
         var headers =

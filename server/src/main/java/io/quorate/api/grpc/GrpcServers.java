@@ -47,10 +47,16 @@ import java.util.concurrent.TimeUnit;
  */
 public final class GrpcServers {
 
-    /** The largest client message, in bytes, as in etcd. The largest command fits. */
+    /**
+     * The size limit of a client's message, in bytes, as in etcd. It is large enough for the
+     * largest valid write.
+     */
     private static final int CLIENT_MESSAGE_BYTES_MAX = 2 << 20;
 
-    /** The largest gRPC message from a peer, in bytes: a full batch plus one more message. */
+    /**
+     * The size limit of a gRPC message from a peer, in bytes. Peers batch their messages, and a
+     * batch may exceed its target size by one message. This limit has room for such a batch.
+     */
     private static final int PEER_MESSAGE_BYTES_MAX = 8 << 20;
 
     /**
@@ -299,7 +305,8 @@ public final class GrpcServers {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // gRPC would end the remaining calls with CANCELLED, which etcd's clients take as final.
+        // Close the connections first. Otherwise gRPC would end the remaining calls with CANCELLED,
+        // which etcd's clients do not retry.
         loop.execute(connections::dropGrpc);
         server.shutdownNow();
     }

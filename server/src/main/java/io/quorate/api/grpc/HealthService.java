@@ -31,8 +31,9 @@ public final class HealthService {
     }
 
     /**
-     * Sets whether this node is fenced, because another site was or may be promoted. A fenced node
-     * serves only eventual reads, so it reports itself unhealthy even if it has a leader.
+     * Sets whether this node is fenced. A node is fenced when a standby site has been, or may be,
+     * promoted to replace this node's site. A fenced node serves only eventually consistent reads,
+     * so it reports itself unhealthy even if it has a leader.
      */
     public void setFenced(boolean isFenced) {
         this.isFenced = isFenced;

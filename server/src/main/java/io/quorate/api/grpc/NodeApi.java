@@ -132,7 +132,7 @@ public final class NodeApi {
         else etcd.serve(services.forEtcd(group));
     }
 
-    /** Starts serving a ring. Call on the event loop. */
+    /** Starts serving a quorum keyspace. Call on the event loop. */
     public void serve(ServedRing ring, SnapshotSource snapshots) {
         dispatcher.router().add(ring.id(), GroupServices.ofRing(context, backups, ring, snapshots));
     }

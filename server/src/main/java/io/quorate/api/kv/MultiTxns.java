@@ -123,9 +123,9 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id. The result is empty for a deleted keyspace that had its own
-     * group. That holds even while a restarted node replays its log, when its copy of group 1
-     * briefly lists the deleted keyspace again.
+     * Finds a keyspace's group and id; empty if the keyspace does not exist. While a restarted node
+     * replays its log, its copy of group 1 may briefly list a deleted keyspace that had its own
+     * group. The result is empty for that keyspace too.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
@@ -163,7 +163,8 @@ public record MultiTxns(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
                         (outcome, position) -> parts.response(outcome, position, headers, session));
-        // The two-phase commit driver responds to this write only when the transaction has ended.
+        // Pass the write to the two-phase commit driver instead of proposing it directly. The
+        // driver calls the write's callback only when the whole transaction has ended.
         ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
         group.mailbox().post(txns.begin(group.failures().group(), input));
     }

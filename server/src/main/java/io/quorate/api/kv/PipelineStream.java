@@ -157,7 +157,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         proceed();
     }
 
-    /** Called when the client is gone. For a canceled call, gRPC also runs the cancel handler. */
+    /**
+     * Called when the client has cancelled the call or disconnected. For a cancelled call, gRPC
+     * runs the cancel handler as well as this method.
+     */
     @Override
     public void onError(Throwable gone) {
         close();
@@ -322,8 +325,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Ends the stream after an operation that was not done. Later writes may already be under way,
-     * and are stopped before they reach the log. Otherwise they would overtake the client's retry.
+     * Ends the stream because the operation {@code last} failed. Later writes may already have been
+     * passed to the replica, and are stopped before they reach the log. Otherwise they would take
+     * effect before the client's retry of {@code last}.
      */
     void endAfter(PipelineStep last, StatusRuntimeException why) {
         lastIndex = Math.min(lastIndex, last.index);

@@ -59,8 +59,9 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     @Override
     void begin() {
         if (hasExpired()) {
-            // The client may still be waiting, and will then retry this write. End the stream, so
-            // that no later write overtakes the retry.
+            // The write's timeout has passed, but the client may still be waiting, and will then
+            // retry the write. End the stream, so that no later write takes effect before that
+            // retry.
             StatusRuntimeException why = WriteTimeouts.expired();
             stream.endAfter(this, why);
             refused(why);
@@ -103,10 +104,10 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Normally the error tells the client not to
-     * retry, because later operations of the pipeline may already be done. But if the write skipped
-     * a sequence number, the stream ends instead. That happens only to a client whose exactly-once
-     * writes must apply in order.
+     * Reports a write that the state machine rejected. Normally the stream continues, and the error
+     * tells the client not to retry, because later operations may already have taken effect. The
+     * exception is a write rejected for a gap in its client's sequence numbers, which ends the
+     * stream. Only a client whose exactly-once writes must apply in order gets that rejection.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -76,7 +76,10 @@ final class RangePager {
     /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
     private final AtomicInteger scheduled = new AtomicInteger();
 
-    /** Fires if the client stalls. Cancel it once unneeded, or it keeps the call in memory. */
+    /**
+     * A timer that fires if the client stops reading. It must be cancelled when it is not needed,
+     * because a pending timer keeps the call in memory.
+     */
     private CompletableFuture<Void> idleTimer = CompletableFuture.completedFuture(null);
 
     private volatile Optional<Source> source = Optional.empty();

@@ -10,8 +10,9 @@ import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
 /**
- * Fails a call that has already joined a lock's queue. The client stays in the queue and may still
- * get the lock. So the error never tells the client that the call was "not done".
+ * Reports the failure of a lock call that has already added its client to the lock's queue. The
+ * client stays in the queue and may still get the lock. So the error must not say "not done", which
+ * means that the call had no effect.
  */
 final class EnqueuedCall {
 

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The commands of locks and elections. Each is idempotent. */
+/** Builds the state machine commands for locks and elections. Each command is idempotent. */
 final class LockCommands {
 
     private LockCommands() {}
@@ -61,8 +61,8 @@ final class LockCommands {
     }
 
     /**
-     * The command to remove a lock's queue entry, if it exists. Throws a gRPC error if the fencing
-     * token is invalid.
+     * The command that removes an entry from a lock's queue, if the entry exists. The fencing token
+     * {@code wireFence} identifies the entry. Throws a gRPC error if the token is invalid.
      */
     static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
         Fence place = fence(keyspace, wireFence);
@@ -88,7 +88,10 @@ final class LockCommands {
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
-    /** The command that changes a queue entry's value. Throws a gRPC error for an invalid fence. */
+    /**
+     * The command that changes the value of the queue entry that a fencing token identifies. Throws
+     * a gRPC error if the token is invalid.
+     */
     static Command proclaim(int keyspace, io.quorate.v1.Fence wireFence, Bytes value) {
         Fence place = fence(keyspace, wireFence);
         long lease = LockQueue.lease(place.key()).orElse(0);

@@ -21,17 +21,17 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * The queue of a lock or an election. Its entries ("places") are the live keys NAME/LEASE that are
- * attached to the lease that they name (in lower-case hexadecimal), in the order of their create
- * revisions. etcd uses the same keys. A key with another slash after the name belongs to another
- * lock. A key that is attached to no lease or to another one is not an entry.
+ * The queue of a lock or an election. Each entry ("place") is a key NAME/LEASE, as in etcd: NAME is
+ * the lock's name, and LEASE is a lease id in lower-case hexadecimal. Entries are ordered by create
+ * revision. A key counts as an entry only if it is attached to the lease in its name. A key with a
+ * further slash after NAME/ belongs to another lock.
  */
 record LockQueue(int keyspace, Bytes name) {
 
     private static final byte SLASH = '/';
     private static final int DIGITS_MAX = 2 * Long.BYTES;
 
-    /** The longest lock name for which the keys of its queue entries are still valid. */
+    /** The longest lock name, in bytes, for which NAME/LEASE fits the size limit of a key. */
     private static final int NAME_BYTES_MAX = Limits.KEY_BYTES_MAX - 1 - DIGITS_MAX;
 
     private static final int PAGE_KEYS = 1_000;
@@ -149,8 +149,9 @@ record LockQueue(int keyspace, Bytes name) {
     }
 
     /**
-     * Finds the best of the queue entries that {@code wanted} accepts. Given the create revisions
-     * of two entries, {@code isBetter} says whether to prefer the first.
+     * Among the queue entries that {@code wanted} accepts, finds the one that {@code isBetter}
+     * prefers. Given the create revisions of two entries, {@code isBetter} says whether to prefer
+     * the first.
      */
     private Optional<KeyVersion> best(
             KeyValueView view, Predicate<KeyVersion> wanted, BiPredicate<Long, Long> isBetter) {

@@ -77,7 +77,7 @@ final class MergedCalls {
                 parts -> call.finish(sum(keyspace, parts)));
     }
 
-    /** Gives each partition its share of the new limits. */
+    /** Changes a keyspace's size limits, by giving each partition its share of each limit. */
     static void alter(
             SplitCall<KeyspaceResponse> call,
             PartitionedKeyspace keyspace,
@@ -101,10 +101,10 @@ final class MergedCalls {
     }
 
     /**
-     * Adds up the partitions' descriptions. The header's revision is the sum of all their
-     * revisions. An older client's cache mistakes that sum for the revision of the one partition
-     * that it caches. A value below that partition's revision could make the cache believe too
-     * early that it has caught up.
+     * Adds up the partitions' descriptions into one for the keyspace. The header's revision is the
+     * sum of the partitions' revisions, so it is at least as high as each of them. That matters to
+     * an older client's cache, which takes the header's revision for that of the one partition it
+     * caches. With a lower value, the cache could believe too early that it has caught up.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {

@@ -37,8 +37,9 @@ final class MergedWatch {
     private final Set<GroupId> heard = new HashSet<>();
 
     /**
-     * The partitions whose last response had events. Their next response is relayed even if it is
-     * empty, because the client may be holding events back until their revision is complete.
+     * The partitions whose last response had events. The next response of such a partition is
+     * relayed even if it has no events. The client may be buffering the events until a later
+     * response shows that their revision has no more.
      */
     private final Set<GroupId> hadEvents = new HashSet<>();
 

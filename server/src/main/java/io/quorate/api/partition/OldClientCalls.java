@@ -24,16 +24,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Handles calls whose results a client before 0.4.0 would misread, because that client treats
- * partition 0 as the whole keyspace. The 0.4.0 client sends identical requests but means only one
- * partition. So each response must be correct under both readings, or the call must fail. Later
- * clients set {@code knows_partitions}. Runs on the event loop.
+ * Handles the calls of old clients to a partitioned keyspace. A client before 0.4.0 treats
+ * partition 0 as the whole keyspace. The 0.4.0 client sends identical requests, but means only that
+ * partition. The server cannot tell the two apart, so each response must be correct for both, or
+ * the call must fail. Later clients set {@code knows_partitions}. Runs on the event loop.
  */
 final class OldClientCalls {
 
     /**
-     * The delay before an old client's get is retried. The get first advances a never-written
-     * partition from revision 0 to 1, and is retried until the replica has applied that change.
+     * The delay between retries of an old client's get. Old clients misread revision 0, so this
+     * class advances a never-written partition to revision 1, and retries the get until the replica
+     * has applied that change.
      */
     private static final long RETRY_MILLIS = 25;
 
@@ -115,8 +116,8 @@ final class OldClientCalls {
     }
 
     /**
-     * Compares the digests in every partition, and responds with the worst verdict. If all verdicts
-     * are equal, responds with the result of partition 0.
+     * Has each partition compare the state hashes of its replicas, and responds with the most
+     * severe result. If all partitions have the same verdict, responds with partition 0's result.
      */
     private static void compareAll(
             SplitCall<CompareDigestsResponse> call, PartitionedKeyspace keyspace) {
@@ -131,8 +132,8 @@ final class OldClientCalls {
     }
 
     /**
-     * Responds with the leases of partition 0. Fails the call as ambiguous if any other partition
-     * has leases.
+     * Responds with the leases of partition 0. Fails the call if any other partition has leases,
+     * because it is unknown whether the old client means partition 0 or the whole keyspace.
      */
     private static void listLeases(
             SplitCall<ListLeasesResponse> call,

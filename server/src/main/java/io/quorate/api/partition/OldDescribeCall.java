@@ -12,14 +12,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers a describe request from a Java client before 0.5.0, for a keyspace whose revisions
- * started above 0. That release's kvctl assumes that a keyspace with a nonzero revision has been
- * written to, and refuses to import into it with revisions. So until the first write, the response
- * reports revision 0, as a 0.4.0 server does.
+ * Answers a describe-keyspace request from a Java client before 0.5.0, for a keyspace that was
+ * created with an initial revision above 0. The kvctl tool of those releases takes a nonzero
+ * revision to mean that the keyspace has been written to, and then refuses an import that preserves
+ * revisions. So until the first write, the response reports revision 0, as a 0.4.0 server does.
  *
- * <p>This applies only to requests that go to group 1 and have no request context. Other describe
- * requests get the true revision: a client's route lookup has a context, and a client's cache asks
- * the keyspace's own group. The cache would interpret a lower revision as lost writes.
+ * <p>This applies only to requests that go to group 1 and have no {@code context} field. Clients
+ * send two other kinds of describe request, and both get the true revision. A lookup of the
+ * keyspace's group has a {@code context}. A client-side cache sends its request to the keyspace's
+ * own group, and would interpret a lower revision as lost writes.
  */
 record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest request) {
 

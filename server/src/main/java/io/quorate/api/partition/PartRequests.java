@@ -32,7 +32,10 @@ final class PartRequests {
         given = token.isEmpty() ? new TreeMap<>() : keyspace.revisionsIn(token, keyspace.groups());
     }
 
-    /** The groups to read. At revision 0 a partition has no keys, and cannot be read. */
+    /**
+     * The groups of the partitions to read. Omits a partition that the client wants at revision 0:
+     * it has no keys at that revision, and a read cannot ask for revision 0.
+     */
     List<GroupId> groups() {
         return keyspace.groups().stream()
                 .filter(group -> given.getOrDefault(group, 1L) > 0)

@@ -169,9 +169,9 @@ public final class PartitionSplitter implements CallSplitter {
                 : ServerCalls.asyncServerStreamingCall((_, responses) -> begin.accept(responses));
     }
 
-    /** How to serve a call across groups; empty if the call's own group needs no other. */
+    /** Plans how to serve a call across groups; empty if {@code group} can serve it alone. */
     private <Q, A> Optional<Plan<A>> plan(GroupId group, MethodDescriptor<Q, A> method, Q request) {
-        // Only group 1 can delete a keyspace whose own group is lost.
+        // If the keyspace's own group has lost its data, only group 1 can delete the keyspace.
         if (request instanceof DeleteKeyspaceRequest && directory.get().isLost(group))
             return passed(group, GroupId.FIRST, method, request);
         if (request instanceof DescribeKeyspaceRequest describe) {

@@ -85,10 +85,10 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
     }
 
     /**
-     * For a client that does not know about partitions, sets the header's revision to the lowest
-     * nonzero revision of any partition, and the header's group to that partition's. Such a client
-     * would take revision 0 to mean an empty keyspace. The revision really belongs to that group,
-     * so the client's session can safely record the pair.
+     * Sets the header's revision for a client that does not know about partitions, and would take
+     * revision 0 to mean an empty keyspace. Uses the lowest nonzero revision of any partition, and
+     * sets the header's group to that partition's group. The client's session records the group and
+     * the revision together, so the two must match.
      */
     private static void nameLowestRevision(
             ResponseHeader.Builder header, List<ResponseHeader> parts) {

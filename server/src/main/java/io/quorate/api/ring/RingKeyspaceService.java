@@ -31,14 +31,18 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Describes and repairs a quorum keyspace, even while group 1 has no majority. */
+/**
+ * Describes and repairs a quorum keyspace. This works even while group 1, the consensus group that
+ * lists all keyspaces, has no majority.
+ */
 public record RingKeyspaceService(ServedRing ring, RingResponses replies)
         implements BindableService {
 
     /**
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
-     * replica. The caller passes the limits and the replica set that group 1 has just applied. This
-     * node's replica of the keyspace learns those values only a moment later.
+     * replica. The caller passes in the keyspace's limits ({@code keyspace}) and replica set
+     * ({@code decided}) as group 1 has just applied them, because this node's replica learns of
+     * such a change only a moment later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
@@ -74,7 +78,7 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
                 .toList();
     }
 
-    /** The wire form of a ring, without its secret. */
+    /** The protobuf form of a ring. It omits the secret key that signs causal contexts. */
     public static RingDescription.Builder toWire(Ring ring) {
         var description =
                 RingDescription.newBuilder()

@@ -38,7 +38,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Serves the puts, deletes, updates, gets, ranges and batches of a ring. */
+/** Serves the puts, deletes, updates, gets, ranges and batches of one quorum keyspace. */
 public final class RingKvService implements BindableService {
 
     final RingResponses replies;

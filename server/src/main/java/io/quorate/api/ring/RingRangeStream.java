@@ -76,7 +76,7 @@ final class RingRangeStream {
         this.limit = Requests.limit(request.getLimit());
     }
 
-    /** One key-value pair for each sibling of a key. */
+    /** One key-value pair for each sibling (concurrently written value) of a key. */
     static List<KeyValue> values(RingReply.Item item) {
         List<KeyValue> values = new ArrayList<>(item.values().size());
         for (Sibling sibling : item.values()) {
@@ -170,7 +170,8 @@ final class RingRangeStream {
             unlisted = name.successor();
         }
         keysAhead = Math.clamp(2L * firsts.size(), KEYS_AFTER_FOLDER, KEYS_BETWEEN_FOLDERS_MAX);
-        // A page with only deleted keys gives no hint of folder sizes, so read the maximum next.
+        // If the page held only deleted keys, it says nothing about how many keys a folder has. So
+        // ask for the maximum number of keys in the next read.
         if (items.isEmpty()) keysAhead = KEYS_BETWEEN_FOLDERS_MAX;
         return firsts;
     }

@@ -12,7 +12,9 @@ import io.quorate.v1.RequestContext;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The validated options of a request to a ring, with its session token if it has one. */
+/**
+ * The validated options of a request to a quorum keyspace, with its session token if it has one.
+ */
 record RingRequestOptions(
         RequestContext context, Optional<SessionTokenState> token, RingRequest.Options terms) {
 

@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/** Validates requests to a ring. Each method throws a gRPC error for an invalid request. */
+/**
+ * Validates requests to a quorum keyspace. Each method throws a gRPC error for an invalid request.
+ */
 record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
 
     RingRequestOptions put(PutRequest request) {

@@ -73,7 +73,10 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
         ring.mailboxes().post(ring.id(), new ReplicaInput.RingCall(call, callback));
     }
 
-    /** A header with only the cluster, node, ring and epoch. A ring has no term or revision. */
+    /**
+     * A response header with only the ids of the cluster, node and ring, and the epoch. A quorum
+     * keyspace has no term or revision to report.
+     */
     ResponseHeader.Builder header() {
         return headers.ofEpoch(ring.epoch());
     }
@@ -181,8 +184,8 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The gRPC error for a ring's refusal. Unlike a group, a ring adds a retry delay to every
-     * UNAVAILABLE, and reports TOO_LARGE as RESOURCE_EXHAUSTED.
+     * The gRPC error for a request that a quorum keyspace refused. Unlike a consensus group's
+     * errors, every UNAVAILABLE has a retry delay, and TOO_LARGE maps to RESOURCE_EXHAUSTED.
      */
     private static StatusRuntimeException status(RingReply.Refused refused) {
         ApiError error = ApiError.valueOf(refused.reason().name());
