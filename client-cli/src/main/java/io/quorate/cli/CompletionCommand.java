@@ -41,7 +41,7 @@ final class CompletionCommand extends KvctlCommand {
     /**
      * Wraps the bash script for zsh, which can use bash's completions. The added first line lets
      * zsh autoload the script as {@code _kvctl} when the user first presses Tab. The added last
-     * line answers that first Tab.
+     * line runs the completion for that first Tab.
      */
     private static String forZsh(String script) {
         return "#compdef kvctl\n"

@@ -46,7 +46,7 @@ abstract class GrantsCommand extends RoleCommand.OfRole {
         return SharedOption.ofRequests(SharedOption.KEYSPACE);
     }
 
-    /** Prints a line "ROLE VERB GRANT" for each grant. */
+    /** Prints one line for each grant: the role's name, then {@code verb}, then the grant. */
     final int report(AccountsResult result, String verb, List<Grant> grants) throws IOException {
         var lines = new StringJoiner("\n");
         for (Grant grant : grants) lines.add(role + " " + verb + " " + GrantFormatter.words(grant));

@@ -57,9 +57,9 @@ final class Backup {
     }
 
     /**
-     * How long each successive attempt at a backup may pause cross-group transactions. The pause
-     * must cover the time in which a member flushes its store for the snapshot. It need not cover
-     * the hashing of the files.
+     * How long cross-group transactions may be paused, for each successive attempt to snapshot all
+     * groups. The pause must last while a member flushes its store for the snapshot. It may end
+     * while the member hashes the snapshot's files.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -162,7 +162,7 @@ final class Backup {
                 .toList();
     }
 
-    /** The snapshot to write for a group or ring; empty if it was deleted. */
+    /** The snapshot to write for a consensus group or quorum keyspace; empty if it was deleted. */
     private Optional<HeldSnapshot> next(int group, BackupPart first, GroupSnapshots snapshots)
             throws IOException {
         if (group == Groups.FIRST) return snapshots.remove(group);

@@ -172,8 +172,8 @@ abstract class BackupCheckCommand extends KvctlCommand {
     }
 
     /**
-     * The kvd flags that forward kvctl's option {@code --restore-without-history} to kvd; empty if
-     * that option was not given.
+     * The flag {@code --restore-without-history} and its value, to pass on to kvd; empty if the
+     * user did not give that option to kvctl.
      */
     final List<String> historyFlags() {
         return withoutHistory
@@ -212,7 +212,7 @@ abstract class BackupCheckCommand extends KvctlCommand {
     /**
      * Downloads or decrypts the backup into {@code file}, if needed. If an unencrypted backup fails
      * its checksum, returns the error instead of throwing it: kvd should still check that backup,
-     * since it may be restorable without its old revisions.
+     * since the damage may affect only old revisions, which a restore can leave out.
      */
     private Optional<BackupError> fetch(Source source, Path file) throws IOException {
         switch (source) {

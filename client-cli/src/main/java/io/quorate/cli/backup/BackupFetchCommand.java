@@ -72,7 +72,10 @@ final class BackupFetchCommand extends KvctlCommand {
                                 .field("file", file.toString()));
     }
 
-    /** Checks the backup's unencrypted copy {@code plain}, and returns its revision of group 1. */
+    /**
+     * Checks the backup's unencrypted copy {@code plain}, and returns the revision of consensus
+     * group 1 in that copy.
+     */
     private static long check(Entry backup, Path plain) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(plain))) {
             return BackupFile.check(plain, in).get(Groups.FIRST).revision();

@@ -97,10 +97,10 @@ final class BackupRestoreCommand extends BackupCheckCommand {
     }
 
     /**
-     * The default for {@code --revision-floor}, the highest revision that clients may have seen. It
-     * is the highest revision in the destination's backups of other histories (timelines), if that
-     * exceeds all revisions of the backup to restore. An earlier restore may have begun such a
-     * history, and served that revision to clients.
+     * The default for {@code --revision-floor}, the highest revision that clients may have seen. An
+     * earlier restore may have begun another history (timeline), whose revisions clients saw. So
+     * this returns the highest revision in the destination's backups of other histories. Empty if
+     * that revision does not exceed those of the backup to restore.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

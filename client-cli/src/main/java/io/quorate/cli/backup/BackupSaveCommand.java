@@ -195,11 +195,11 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * Throws if the cluster began a new history (timeline) during the backup. The backup belongs to
-     * the current history if its revision is above the one at which that history began, or if the
-     * cluster's list of histories still equals {@code before}, the list from before the backup. The
-     * second test is needed because the loss of a group starts a history without raising the
-     * revision.
+     * Throws if the cluster began a new history (timeline) during the backup. The backup is
+     * accepted if its revision is above the revision at which the current history began. It is also
+     * accepted if the cluster's list of histories still equals {@code before}, the list from before
+     * the backup. That second test is needed because the loss of a consensus group begins a history
+     * without raising the revision, so even a later backup can fail the first test.
      */
     private static void requireInCurrentHistory(
             long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {

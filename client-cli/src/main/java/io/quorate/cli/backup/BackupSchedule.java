@@ -67,8 +67,9 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
 
     /**
      * The time until the next backup is due. Ignores backups dated in the future, since one wrong
-     * clock would otherwise stop all backups until that date. While the cluster's history has no
-     * id, only the last backup that this process saved counts.
+     * clock would otherwise stop all backups until that date. While the cluster's history
+     * (timeline) has no id, stored backups cannot be matched to the cluster, so only the last
+     * backup that this process saved counts.
      */
     private Duration timeUntilDue(Retention found, Optional<Entry> saved) {
         metrics.setForeign(found.foreign().size());

@@ -25,9 +25,10 @@ final class ChecksumFile {
     }
 
     /**
-     * Finds a backup's SHA-256 in the lines of a checksum file: the only hash there, or else the
-     * hash on the line with the backup's name. So in the file, that name may have a path, be
-     * missing, or come before the hash, as {@code openssl} and BSD tools write it.
+     * Finds a backup's SHA-256 in the lines of a checksum file. If the file has only one hash,
+     * returns that hash, with or without a file name. Otherwise returns the hash on the line that
+     * contains the backup's name. The name may include a path, and may come before the hash, as
+     * {@code openssl} and BSD tools write it.
      */
     static Optional<String> hashOf(String name, List<String> lines) {
         List<String> all = hashes(lines);

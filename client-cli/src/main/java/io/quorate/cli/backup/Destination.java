@@ -21,7 +21,7 @@ interface Destination extends AutoCloseable {
         return new DirectoryDestination(Path.of(text));
     }
 
-    /** Creates a missing directory. A bucket must exist. */
+    /** Creates the directory if it is missing. Does nothing for S3: the bucket must exist. */
     default void create() throws IOException {}
 
     /** The size of each file by its name, without the files in deeper folders. */

@@ -140,8 +140,8 @@ final class NewClusterOptions {
                 initialLearners
                         .map(names -> List.of(names.strip().split("\\s*,\\s*", -1)))
                         .orElseGet(() -> savedLearners(saved, addresses));
-        // A member that is not in the backup gets the site of the backup's voters, so that it does
-        // not form a site of its own.
+        // A member that is not in the backup joins the site (data center) of the voters that are in
+        // the backup. Otherwise the new member would form a site of its own.
         String primarySite =
                 saved.stream()
                         .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())

@@ -56,11 +56,12 @@ final class NewestBackup {
 
     /**
      * Whether {@code newest} is a later state of the same data as {@code earlier}, so that a
-     * restore should prefer it. A restore or a failover begins a new history (timeline), which
-     * continues the old one up to some revision. A backup of the old history does not count as
-     * earlier if it was saved after the new history's first backup, because the old cluster then
-     * still ran. Nor does it count if it has writes that a restore left out. Writes that a failover
-     * lost do not matter here, because the same cluster continued.
+     * restore should prefer {@code newest}. Each restore or failover begins a new history
+     * (timeline), which continues the old history up to some revision. If {@code earlier} is from
+     * an old history, the result is false in two cases. First, if {@code earlier} was saved after
+     * the first backup of the new history: the old cluster was then still running. Second, if
+     * {@code earlier} has writes that a restore left out. Writes lost in a failover do not matter,
+     * because the same cluster continued.
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
         OptionalInt at = earlier.positionIn(newest.lineage());

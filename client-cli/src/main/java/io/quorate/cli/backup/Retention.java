@@ -25,8 +25,8 @@ final class Retention {
     private final List<Entry> own;
 
     /**
-     * The manifests whose {@code forks} list earlier backups with writes that the cluster lost in a
-     * rollback of its disks.
+     * The manifests that record a rollback of the cluster's disks. Their {@code forks} list the
+     * earlier backups that hold writes which the rollback lost.
      */
     private final List<BackupManifest> afterForks;
 
@@ -78,12 +78,12 @@ final class Retention {
     }
 
     /**
-     * Whether a backup is from an earlier history (timeline) of this cluster, and is superseded by
-     * a later backup of that history. Every history since must have begun with a failover: a
-     * promotion, a recovery, or the loss of a group or of replicas. The earlier history's last
-     * backup never qualifies, because it may hold writes that the failover lost. No backup
-     * qualifies if the earlier history kept saving backups alongside the current history, because
-     * it is then a separate cluster.
+     * Whether a backup is from before a failover of this cluster, and so counts as the cluster's
+     * own and may expire. A failover (a promotion, a recovery, or the loss of a group or of
+     * replicas) begins a new history (timeline). All histories after the backup's history must have
+     * begun that way. False for the last backup of an old history, because it may hold writes that
+     * the failover lost. Also false if backups of the old history continued after those of the
+     * current history began: the old history then runs on as a separate cluster.
      */
     private boolean isBeforeFailover(Entry entry) {
         List<History> lineage = cluster.histories();

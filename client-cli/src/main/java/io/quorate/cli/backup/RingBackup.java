@@ -108,8 +108,8 @@ final class RingBackup {
 
     /**
      * Returns a session token that covers all acknowledged writes; empty if too few replicas
-     * answer. While replicas are being moved, the number that serve reads changes, so a failed read
-     * is retried until the move ends or the timeout expires.
+     * answer. While replicas are being moved, the number of replicas that serve reads changes, so a
+     * failed read is retried until the move ends or the timeout expires.
      */
     private Optional<Token> acknowledged(List<Row> members) {
         long end = System.nanoTime() + group.options().timeoutNanos();

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The manifest of one group's snapshot. {@code term} and {@code index} are those of the state's
- * last applied entry. {@code docs/operators/snapshots.md} describes the format.
+ * The manifest of one group's snapshot. {@code term} and {@code index} identify the last log entry
+ * that the snapshot includes. {@code docs/operators/snapshots.md} describes the format.
  */
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 

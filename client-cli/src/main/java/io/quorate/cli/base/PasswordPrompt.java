@@ -23,7 +23,7 @@ public final class PasswordPrompt {
      * @param instead the options to suggest if there is no terminal
      * @throws IllegalArgumentException if there is no terminal, or nothing is typed
      */
-    @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
+    @SuppressWarnings("SystemConsoleNull") // System.console() can return null in Java 25
     public static String ask(String question, String instead, Streams streams) {
         boolean isShell = streams.in() instanceof Streams.NoInput;
         Console console = streams.inIsTerminal() || isShell ? System.console() : null;

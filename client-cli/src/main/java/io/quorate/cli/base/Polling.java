@@ -9,12 +9,12 @@ import java.util.function.Supplier;
  * Polls the cluster: repeats a request until the response meets a condition.
  *
  * @param pauseNanos the pause between two requests
- * @param isTimeUp whether to begin no further pause
+ * @param isTimeUp whether the time limit is reached; checked before each pause
  * @param isInterrupted whether Ctrl-C has closed the client, so that no request may follow
  */
 public record Polling(long pauseNanos, BooleanSupplier isTimeUp, BooleanSupplier isInterrupted) {
 
-    /** Polling that begins no pause after a deadline of {@link System#nanoTime}. */
+    /** Polling that gives up once {@link System#nanoTime} has reached the deadline. */
     public static Polling untilDeadline(long pauseNanos, long deadlineNanos) {
         return new Polling(pauseNanos, () -> System.nanoTime() - deadlineNanos >= 0, () -> false);
     }

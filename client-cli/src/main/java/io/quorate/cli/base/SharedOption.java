@@ -19,12 +19,12 @@ import java.util.TreeSet;
  * value.
  *
  * <p>Some unused options are still accepted, because scripts set them for all commands and ignoring
- * them is harmless. These are: values from environment variables, options before 'shell', the
- * options that name the cluster and the user, {@code --timeout}, and an {@code -o} that precedes
- * the command's name.
+ * them is harmless. These are: values from environment variables, options that precede 'shell' on
+ * the command line, the options that name the cluster and the user, {@code --timeout}, and an
+ * {@code -o} that precedes the command's name.
  */
 public enum SharedOption {
-    // Every request uses the options from ENDPOINTS to OUTPUT.
+    // The order matters: the constants from ENDPOINTS to OUTPUT apply to every request.
     ENDPOINTS,
     CONTEXT,
     TLS_DIR,

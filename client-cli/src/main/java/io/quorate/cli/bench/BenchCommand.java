@@ -64,8 +64,8 @@ public final class BenchCommand extends Subcommand {
     private static final int LOAD_CLIENTS = 256;
 
     /**
-     * With {@code --pipeline}: how many simulated clients put the initial keys. It takes this many
-     * for the puts to be sent in batches.
+     * With {@code --pipeline}: how many simulated clients put the initial keys. The number is high
+     * so that enough puts are in flight to be sent in batches.
      */
     private static final int LOAD_CLIENTS_PIPELINED = 4_096;
 

@@ -135,7 +135,10 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
         return KeyspaceFormatter.print(this, made);
     }
 
-    /** Deletes the new keyspace again if the cluster refuses its owner. */
+    /**
+     * Sets the new keyspace's owner. Deletes the keyspace if the cluster rejects that request as
+     * invalid or unsupported.
+     */
     private void setOwner(KvClient client) {
         try {
             tenant.setOwner(client, name);

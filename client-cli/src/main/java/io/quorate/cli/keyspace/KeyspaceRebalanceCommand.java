@@ -81,9 +81,9 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     }
 
     /**
-     * The zone of each member that may hold replicas; empty if the cluster does not use placement
-     * for quorum keyspaces. With placement, the primary site's learners may hold replicas too, and
-     * draining members may not.
+     * Maps each member that may hold replicas to its zone. Learners in the primary site are
+     * included, and draining members are not. Empty if the cluster does not use replica placement
+     * ({@code kvctl placement}) for quorum keyspaces.
      */
     private static Optional<Map<String, String>> zonesWithPlacement(KvClient client) {
         Placement.Status status;

@@ -190,8 +190,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
-        // A user's home is the keyspace that the user owns. Refuse to give the --owner user a
-        // different home, unless the keyspace being restored is a saved copy of the present one.
+        // A user owns one keyspace, the "home". If the --owner user already has another home,
+        // refuse the restore, unless the file being restored was saved from that home.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -256,8 +256,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         try {
             tenant.setOwner(client, name);
         } catch (KvException refused) {
-            // Continue the restore. The owner is set again at its end, and a refusal is reported
-            // then.
+            // Continue: the last step of the restore sets the owner again, and reports the error if
+            // that fails too.
         }
     }
 

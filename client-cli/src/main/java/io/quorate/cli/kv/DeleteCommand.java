@@ -113,8 +113,9 @@ public final class DeleteCommand extends WriteCommand {
             throw usageError(
                     "--atomic needs keys with one partition key:"
                             + " a delete across partitions is done in one after the other");
-        // With --fence, send the range as a single delete. The cluster rejects a fencing token on a
-        // delete across partitions, before it deletes anything.
+        // Delete partition by partition, except with --fence. A fenced delete is sent below as one
+        // request, which the cluster rejects before it deletes anything if the range spans
+        // partitions.
         if (spanned.isPresent() && !isGiven("--fence"))
             return deleteInParts(count -> deletePartitions(store, range, spanned.get(), count));
         try {

@@ -103,7 +103,10 @@ public final class IncrCommand extends WriteCommand {
         return ExitCode.UNREACHABLE;
     }
 
-    /** Reads the key. Returns empty in a quorum keyspace, where the replicas compute the sum. */
+    /**
+     * Reads the key. Returns empty in a quorum keyspace, where the replicas add up a counter's
+     * increments, so that no compare-and-set is needed.
+     */
     private Optional<GetResult> readUnlessInRing(Kv store) {
         try {
             return Optional.of(store.get(bytes(key)))

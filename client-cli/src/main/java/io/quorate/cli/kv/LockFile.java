@@ -30,7 +30,7 @@ record LockFile(Path path, FileChannel channel) implements AutoCloseable {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Excludes other threads of this process, which file locks do not. */
+    /** Locks out the other threads of this process. A file lock excludes only other processes. */
     private static final ReentrantLock THREADS = new ReentrantLock();
 
     /**

@@ -19,7 +19,10 @@ final class ClusterTtlLookup implements TtlLookup {
     private final String namePrefix;
     private Optional<Boolean> seesAllLeases = Optional.empty();
 
-    /** A lease that keys may share gets a name made of {@code namePrefix} and the lease's id. */
+    /**
+     * Creates the lookup. In its results, a lease that several keys may share is named by {@code
+     * namePrefix} followed by the lease's id.
+     */
     ClusterTtlLookup(KvClient client, String namePrefix) {
         this.namePrefix = namePrefix;
         this.client = client;

@@ -87,8 +87,8 @@ final class Export implements AutoCloseable {
                                                 latest.keyspaces()
                                                         .holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the current revision again: the hold keeps compaction from removing revisions, but
-        // only those from the time when the hold was taken.
+        // Read the current revision again. The hold protects revisions from compaction only from
+        // the moment it was taken, so it may not cover the revision that was read before.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -144,9 +144,10 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // Without a revision, the partial file's last key cannot be verified. So a file from an
-        // older release, whose header names no history, is resumed only in epoch 0: before any
-        // restore, promotion or recovery.
+        // An export without a revision cannot check the partial file's last key against the
+        // cluster, so it relies on the history (timeline) in the file's header. Older releases
+        // wrote no history. Resume their files only in epoch 0, that is, if the cluster has never
+        // had a restore, promotion or recovery.
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
@@ -189,9 +190,9 @@ final class Export implements AutoCloseable {
     }
 
     /**
-     * Throws if the keyspace was deleted and recreated during an export that uses eventual reads;
-     * the keyspace's group numbers then differ. Also throws if a restore, promotion or recovery may
-     * have lost keys.
+     * Throws if the keyspace was deleted and recreated during an export with eventual consistency.
+     * A recreated keyspace is recognized by its different group numbers. Also throws if a restore,
+     * promotion or recovery may have lost keys.
      */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));

@@ -98,9 +98,10 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // The exit code chosen here is used only if no key was changed. So an unknown outcome
-            // gets UNREACHABLE, not OUTCOME_UNKNOWN, which would suggest a write. Even reading a
-            // lease's TTL can have an unknown outcome, because that read goes through the log.
+            // The exit code chosen here is used only if the command changed no key. So a request
+            // with an unknown outcome gets UNREACHABLE, because OUTCOME_UNKNOWN would suggest a
+            // write. Such a request can be a read: reading a lease's TTL goes through the consensus
+            // log.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

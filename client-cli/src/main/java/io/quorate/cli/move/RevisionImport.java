@@ -211,8 +211,8 @@ final class RevisionImport {
 
     private Finished finish(EtcdHistory.Events events, Duration quiet) {
         KeyspaceLoader load = loader.orElseThrow();
-        // Catch up twice: the first round may take long, and etcd's writers may stop only during
-        // it.
+        // Catch up twice. The first round may take long, and if etcd's writers stop only during
+        // that round, it misses their last writes.
         catchUp(events);
         catchUp(events);
         long stopped = events.complete();
@@ -279,9 +279,9 @@ final class RevisionImport {
     }
 
     /**
-     * Starts or resumes the import: brings the keyspace to a revision after which etcd still has
-     * every event, and returns a watch of those events. Returns empty if the import is already
-     * finished.
+     * Starts or resumes the import, and returns a watch of the etcd events that remain to be
+     * copied. If necessary, first copies all of etcd's keys at a revision that etcd has not
+     * compacted away. Returns empty if the import is already finished.
      */
     private Optional<EtcdHistory.Events> resume() {
         loader = Optional.empty();
@@ -291,17 +291,18 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // Ignore the keyspace's own revision if it is above etcd's: a new keyspace may start at a
-        // far higher revision. The cluster refuses the import only if the keyspace already has MVCC
-        // history.
+        // A new keyspace may start at a revision far above etcd's, so treat such a revision as 0
+        // and try the import anyway. The cluster refuses the import only if the keyspace already
+        // has MVCC history.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // The keyspace may have only some events of its last revision, so that revision is read
-        // again. So it must be above the revision at which etcd has compacted, because etcd has
-        // dropped the delete events of the compacted revision itself.
+        // Decide whether the earlier copy can be continued. The keyspace may have only some events
+        // of revision 'reached', so the watch must read that revision again. This works only if
+        // 'reached' is above etcd's compacted revision, 'oldest', because etcd has dropped the
+        // delete events of the compacted revision itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(
@@ -381,8 +382,8 @@ final class RevisionImport {
                         || (isMerging && hasEvents(now.get()))
                         || isFinishSent;
         if (isOvertaken) return;
-        // If the cluster refused a key, that key may no longer exist at etcd's newest revision. So
-        // one restart from that revision is worth trying, but no more.
+        // If the cluster refused one of etcd's keys, restart only once. A restart helps only if
+        // that key is gone at etcd's newest revision.
         if (isRefused && isMerging && restarts > 1) throw failure;
         mustRestart = true;
         listener.note(words(failure) + "; beginning again at etcd's newest revision");

@@ -23,8 +23,8 @@ final class RevisionImportReport implements RevisionImport.Listener {
         record Follow() implements Goal {}
 
         /**
-         * The goal of ending the import and opening the keyspace to clients. {@code quiet} is how
-         * long etcd must go without a put, to show that its writers have stopped.
+         * Finish the import, and open the keyspace to clients. {@code quiet} is how long etcd must
+         * go without a put, to show that its writers have stopped.
          */
         record Finish(Duration quiet) implements Goal {}
     }

@@ -53,7 +53,7 @@ public record Streams(
     }
 
     /** Whether a descriptor is a terminal. Tries /proc first, as System.console loads slowly. */
-    @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
+    @SuppressWarnings("SystemConsoleNull") // System.console() can return null in Java 25
     private static boolean isTerminal(int descriptor) {
         try {
             Path link = Path.of("/proc/self/fd/" + descriptor);

@@ -59,8 +59,8 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // Unlike a real recovery, a dry run does not stop members from accepting log entries. So if
-        // it fails, the user need not be told to repeat the command to unblock them.
+        // A failure of this dry run needs no special handling. Only a real recovery stops members
+        // from accepting log entries, and must be repeated after a failure to unblock them.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {

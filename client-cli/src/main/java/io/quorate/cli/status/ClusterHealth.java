@@ -20,7 +20,7 @@ import java.util.Optional;
  * Whether a cluster serves its clients, and what is wrong with its members.
  *
  * @param serves whether a majority has confirmed a leader
- * @param hasLostData whether a placed group is lost
+ * @param hasLostData whether a consensus group has lost all its replicas
  * @param leader the leader's id; empty if no member knows one
  * @param problems a short text for each problem, such as "n3 does not answer"
  */
@@ -93,7 +93,8 @@ public record ClusterHealth(
             return reader.get(Bytes.utf8("any")).header().revision();
         } catch (KvException why) {
             if (!ErrorMessages.isDenial(why)) throw why;
-            // This user may not read keys. The list of keyspaces is also a linearizable read.
+            // This user may not read keys. List the keyspaces instead: that is also a linearizable
+            // read.
             return client.keyspaces().list().header().revision();
         }
     }

@@ -104,7 +104,7 @@ public final class DumpFile implements Source {
         checksum.reset();
         var in =
                 new CheckedInputStream(Channels.newInputStream(file.position(0)), checksum) {
-                    // The file stays open for the next pass.
+                    // Do not close the file: the import reads it more than once.
                     @Override
                     public void close() {}
                 };

@@ -109,7 +109,10 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return kvs(readKey(key)).stream().findFirst();
     }
 
-    /** Adds a second to the TTL that etcd reports: etcd rounds down, and no lease may end early. */
+    /**
+     * Adds a second to the TTL that etcd reports. etcd rounds the TTL down, and an imported key
+     * must not expire early.
+     */
     @Override
     public Optional<KeyTtl> ofLease(long lease) {
         var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
@@ -132,7 +135,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
                 call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getGrantedTTL());
     }
 
-    /** Watches all keys from a revision on. It uses the auth token of the last call. */
+    /** Watches all keys from a revision on, with the cached auth token if there is one. */
     SourceWatch watch(long revision) {
         Channel over = user.isEmpty() ? channel : withToken(token(Optional.empty()));
         var create =

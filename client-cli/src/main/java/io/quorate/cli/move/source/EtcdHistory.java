@@ -138,7 +138,7 @@ public final class EtcdHistory implements AutoCloseable {
         return read(() -> etcd.get(key, revision));
     }
 
-    /** Throws if etcd has a lease that Quorate cannot keep. */
+    /** Throws if etcd has a lease with a negative id, which Quorate does not support. */
     public void checkLeases() {
         checkIds(read(etcd::leases));
     }

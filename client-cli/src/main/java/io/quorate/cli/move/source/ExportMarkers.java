@@ -11,8 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Detects a truncated or edited export by its "begin" line and its "end" line, which has the number
- * of keys. A dump may hold several exports.
+ * Detects a truncated or edited export. Each export has a "begin" line, and an "end" line with the
+ * number of keys. A dump file may hold several exports.
  */
 public final class ExportMarkers {
 
