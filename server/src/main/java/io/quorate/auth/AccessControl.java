@@ -312,9 +312,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with group 1, which holds the users. The node must know the
-     * group's leader, and must have applied the log up to {@code awaitedIndex}. Each time that
-     * holds, this method moves {@code awaitedIndex} on to the current commit index.
+     * Whether this node keeps up with group 1, which holds the users. True if the node knows the
+     * group's leader and has applied the log up to {@code awaitedIndex}: the commit index at the
+     * last time that this method returned true.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

@@ -46,10 +46,11 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller seems to lack a permission, but the call is not refused here: it may be a
-         * retry of a write that was already applied. This node first catches up with the leader, in
-         * case the permission was just granted. The call then proceeds either way, and a later
-         * permission check allows or refuses it.
+         * The caller seems to lack a permission, but this node leaves the decision to a later
+         * check. That applies to a pipeline, whose operations are checked one by one, and to an
+         * exactly-once write, which may be the retry of a write that was already applied. Before
+         * the call proceeds, this node catches up with the leader, in case the permission was just
+         * granted.
          */
         record Doubtful() implements Verdict {}
 
@@ -248,8 +249,8 @@ public final class CallAuthorizer {
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
         // Enabling authentication with the "open" flag gives the root role to anonymous callers, so
-        // that they can set up the users. Refuse that if this node is configured to reject
-        // anonymous callers: nobody could then sign in or add a user.
+        // that they can set up the users. Refuse the flag if this node is configured to reject
+        // anonymous callers: they could not set up any user, so nobody could sign in.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -392,9 +393,10 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the method stays allowed on a member that has long had no leader. Such a member's
-     * copy of the access rights may be outdated. But an operator must still be able to see why
-     * there is no leader, and to promote a standby site.
+     * Whether this call's gRPC method is allowed even on a member that has had no leader for a long
+     * time. Such a member refuses other calls, because its copy of the permissions may be outdated.
+     * But an operator must still be able to see why there is no leader, and to promote a standby
+     * site.
      */
     private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE

@@ -206,9 +206,10 @@ public final class KnownRights {
 
     /**
      * Whether a user may use the resources that all keyspaces of a group share: leases, client
-     * registrations and revisions. In group 1, a user with a home keyspace needs a grant on one of
-     * the group's keyspaces. Other groups need no check here, because they refuse every call from a
-     * user without such a grant.
+     * registrations and revisions. Only a user with a home keyspace (its own default keyspace) is
+     * restricted here: in group 1, it needs a grant on one of that group's keyspaces. The other
+     * groups need no check here, because every call to them already requires a grant on their
+     * keyspace.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()

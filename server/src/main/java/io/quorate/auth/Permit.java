@@ -35,8 +35,9 @@ import java.util.function.Predicate;
 public final class Permit {
 
     /**
-     * The most keys of a lease whose permissions are checked when a user revokes the lease. The
-     * check runs on the event loop, so it must be short.
+     * The most keys whose permissions are checked when a user revokes a lease that all users share.
+     * If the lease has more keys, a user who needs this check is denied. The limit is low because
+     * the check runs on the event loop.
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 
@@ -181,8 +182,9 @@ public final class Permit {
     }
 
     /**
-     * Whether the caller may delete a lease's keys by revoking it. A user may always revoke its own
-     * lease. A lease shared by all users may hold anybody's keys, so each key is checked.
+     * Whether the caller may revoke a lease, and so delete its keys. A user may always revoke its
+     * own lease. A lease that was granted without a user is shared by all users and may hold
+     * anybody's keys, so the caller must be allowed to delete each of them.
      */
     public Access revoking(KeyValueMachine state, long lease) {
         if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
@@ -230,8 +232,9 @@ public final class Permit {
     }
 
     /**
-     * Whether the caller is a tenant: a user who has a home keyspace and lacks the {@code OBSERVE}
-     * right. Sizes that would reveal other users' load are hidden from a tenant.
+     * Whether the caller is a tenant: a user who has a home keyspace (its own default keyspace) and
+     * lacks the {@code OBSERVE} right. A tenant is not shown sizes that would reveal other users'
+     * load.
      */
     public boolean isTenant() {
         return authorize(

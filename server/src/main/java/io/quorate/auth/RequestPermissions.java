@@ -124,8 +124,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     /**
      * Whether the user may write at least one key. The {@code SkipRevisions} call, which raises a
-     * group's revision, requires that. In group 1, a user with a home keyspace must also be allowed
-     * to see the default keyspace, because that keyspace's revision would rise too.
+     * group's revision, requires that. All keyspaces of group 1 share one revision, including the
+     * default keyspace. So in group 1, a user with a home keyspace (its own default) must also be
+     * allowed to see the cluster's default keyspace.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -141,8 +142,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read comes from a backup that is looking for a complete replica of a quorum
-     * keyspace. Such a read needs only the backup permission, as a backup reveals all keys anyway.
+     * Whether a backup sent this read to find a replica that has all writes of a quorum keyspace,
+     * and the user has the backup permission. Such a read needs no read permission, because a
+     * backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);

@@ -60,8 +60,9 @@ final class AbsentMembers {
                 .filter(report -> Census.isEmpty(report) || cluster.census.isDamaged(report))
                 .map(PartialFacts::idOf)
                 .forEach(lost::add);
-        // Report a lost cluster only with evidence of a lost disk. Empty nodes alone are no
-        // evidence: they may just be waiting to be added to a cluster.
+        // Report the cluster as lost only with evidence of a lost disk: --gone, --inspected, or a
+        // node that says it was wiped. A node that answers with an empty data directory is no
+        // evidence: it may just be waiting to be added to a cluster.
         boolean isDisaster =
                 !facts.gone().isEmpty() || !facts.wiped().isEmpty() || !facts.inspected().isEmpty();
         if (isDisaster && lost.size() >= facts.endpoints().size())
@@ -94,9 +95,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Advises starting all nodes if the endpoints that do not answer outnumber the nodes known to
-     * be absent. Such an extra endpoint may be a recently added member that the surviving members
-     * never heard of, and that has later writes on its disk than they have.
+     * Advises starting all nodes if more endpoints fail to answer than the known absent nodes can
+     * explain. An unexplained endpoint may be a recently added member that the surviving members
+     * never heard of, and its disk may have writes that they lack.
      */
     static Optional<Step> startUnknownNodes(ClusterView cluster) {
         Facts facts = cluster.facts;
@@ -198,8 +199,8 @@ final class AbsentMembers {
 
     /**
      * The machines that the operator should check to find out why member {@code id} does not
-     * answer: its own, and also those of the running members if it waits for them to repair its
-     * store.
+     * answer. These are the member's own machine and, if its store of group 1 is damaged, the
+     * machines of the running members, which must repair that store before the member can answer.
      */
     private static List<String> toCheck(ClusterView cluster, String id) {
         boolean waitsForRepair =
@@ -216,8 +217,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Advice on what keeps a member from serving, according to its {@code kvd --inspect} report,
-     * although its data is not lost. Empty if there is no report, or the report shows no obstacle.
+     * Advice for a member that cannot serve although its data is not lost: how to fix the problem
+     * that its {@code kvd --inspect} report shows. Empty if there is no report, or the report shows
+     * no such problem.
      */
     private static Optional<String> obstacle(ClusterView cluster, String id) {
         for (DirectoryReport report : cluster.facts.inspected()) {

@@ -117,8 +117,9 @@ final class ClusterView {
     }
 
     /**
-     * Whether a node has answered and still takes part in replication. That includes a removed node
-     * that is in the current epoch and not fenced, because it may still vote and transfer its data.
+     * Whether a node has answered and still takes part in replication. A removed node counts too,
+     * because it may still vote and transfer its data, unless it is fenced (serves only eventual
+     * reads) or has missed a cluster recovery or promotion, and so is in another epoch.
      */
     boolean takesPart(Node node) {
         return node.isUp()

@@ -104,9 +104,9 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .mapToLong(GroupReplicaFacts::getLastTerm)
                         .max()
                         .orElseThrow();
-        // A replica that has no entry of the latest term does not count as catching up: it may be
-        // waiting for a snapshot, which is sent only after the operator has chosen which of the
-        // diverged states to keep.
+        // A replica that has no entry of the latest term will not catch up by itself if it is
+        // waiting for a snapshot: none is sent until the operator has chosen which of the diverged
+        // states to keep. So do not count on such a replica to change.
         return ids.stream()
                 .map(group.replicas()::get)
                 .allMatch(
@@ -169,9 +169,9 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // With an even number of voters, add a member instead of replacing one. A new member may
-        // rebuild its state from the log instead of copying the chosen state, so a replacement
-        // could leave the voters tied.
+        // With an even number of voters, add a member, which makes the number odd. Replacing a
+        // member could leave the voters evenly split between two states, because the new member may
+        // rebuild its state from the log instead of copying the state that the operator chose.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

@@ -214,9 +214,9 @@ final class FactCollector {
 
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
-     * A node left in an earlier epoch rejects even a valid auth token, so a rejection of the
-     * credentials is ignored if an established member has accepted them. A member is established
-     * unless its data directory is new and still awaits the other members' acceptance.
+     * A node that has missed a cluster recovery (it is in an earlier epoch) rejects even a valid
+     * auth token. So a rejection of the credentials is ignored if some member has accepted them,
+     * unless that member's data directory is new and the other members have not confirmed it yet.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -291,9 +291,9 @@ final class GroupState {
     }
 
     /**
-     * Whether some voter has an intact replica. Only a voter can repair a replica whose store
-     * failed to open: that replica asks the nodes that contact it for a snapshot, and only voters
-     * contact it, when they campaign.
+     * Whether some voter has an intact replica, and so can repair a replica whose store failed to
+     * open. Only a voter can do that: the broken replica requests a snapshot from the nodes that
+     * contact it, and only voters do so, by asking for its vote.
      */
     private boolean hasIntactVoter() {
         return !hasNoCopy()

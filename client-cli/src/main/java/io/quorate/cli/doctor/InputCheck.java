@@ -113,8 +113,9 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // Skip the membership check if no log has any entries: the nodes then know only the initial
-        // members, and this one may have been added later.
+        // If no log has any entries, accept the report even if its node is not a known member. The
+        // nodes then know only the initial members, and the report's node may have been added
+        // later.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

@@ -204,10 +204,11 @@ final class LostData {
     }
 
     /**
-     * The step that recovers a quorum keyspace. It first stops any former replica that a cluster
-     * recovery has excluded: that replica never transfers its keys, yet the keyspace keeps waiting
-     * for it while it runs. If that replica can still serve an export, the step exports its keys
-     * before stopping it, and imports them once the keyspace is recovered.
+     * The step that recovers a quorum keyspace. It first stops each node that is giving up its
+     * replica but was excluded by a cluster recovery. Such a node never transfers its keys, yet the
+     * keyspace waits for those keys as long as the node runs. If the node can still serve an
+     * export, the step exports its keys before stopping it, and imports them once the keyspace is
+     * recovered.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -77,8 +77,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member that was restarted with {@code --scrub-rate 0} has run into damaged data
-     * anyway. A recovery that relies on another such restart may then fail too.
+     * Whether a member runs with {@code --scrub-rate 0} (no background scan for damage) and has hit
+     * damaged data anyway. The doctor's recovery steps restart each damaged member with that flag,
+     * so they may then fail too.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -149,9 +150,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a group has a damaged replica that its other replicas will repair. A repair needs the
-     * group to have a leader. While group 1 has its majority, it is enough that the group is still
-     * electing its leader.
+     * Whether a group has a damaged replica that its other replicas will repair. A repair needs a
+     * leader in the group. A group that has enough voters but no leader yet also counts, as long as
+     * group 1 has its majority.
      */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())

@@ -14,9 +14,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     Step step() {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
-        // Add the advice on refilling emptied quorum keyspaces from a backup, unless the cluster
-        // continues from a sole survivor. In that case an emptied keyspace first needs 'keyspace
-        // recover', and the later step that runs this command gives the advice.
+        // A recovery may leave quorum keyspaces empty, so add advice on refilling them from a
+        // backup. Omit that advice after 'kvd --sole-survivor': an emptied keyspace then needs
+        // 'keyspace recover' first, and the later step for that command includes the advice.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -137,11 +137,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The ids that the recovery command names as lost: normally those of {@code stopped}. If {@code
-     * stopped} is empty, they are the nodes that were removed from the cluster but are still voters
-     * of a group that lacks a majority. Those nodes are not named if the cluster has recovered
-     * before: naming the members that the last recovery removed would look like a retry of that
-     * recovery.
+     * The ids to list as lost in the recovery command: normally those of {@code stopped}. If {@code
+     * stopped} is empty, lists the nodes that were removed from the cluster but are still voters of
+     * a group that lacks a majority. After an earlier recovery it lists none of those, because a
+     * command that names the members removed by that recovery would be taken for a retry of it.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

@@ -75,8 +75,8 @@ final class Replacements {
 
     /**
      * If the file {@code peers} is all that keeps a node from starting, advises moving the file
-     * away. The file stores the other members' disk ids (incarnations), and is needed only for the
-     * ids that the log has not recorded yet.
+     * away. The file stores the other members' disk ids (incarnations). The log records those ids
+     * too, so the file matters only for ids that have not reached the log yet.
      */
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)
@@ -94,8 +94,9 @@ final class Replacements {
     }
 
     /**
-     * Whether a member has frozen its logs for a promotion that is no longer needed, because group
-     * 1 has a majority. Such a member stays frozen forever, so it must be replaced.
+     * Whether a member has frozen its logs to prepare for a standby promotion, although group 1 has
+     * a majority and so no promotion is needed. The member waits for that promotion forever, so it
+     * must be replaced.
      */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
@@ -119,17 +120,18 @@ final class Replacements {
                 cluster.rings(
                         ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
-            // When the leader checks whether this change may lose writes, it also counts the
-            // replicas that the keyspace is already missing. If W or more are missing, the command
-            // needs --force.
+            // The leader refuses a membership change that may lose writes, unless --force is given.
+            // Its check includes the replicas that the keyspace is already missing, so add --force
+            // if at least W (the write quorum) are missing.
             forces |=
                     ring.w() > 1
                             && ring.location().getCopies() - ring.complete().size() >= ring.w();
         }
         var commands = new Commands(cluster);
         List<Action> actions = new ArrayList<>(Commands.stop(List.of(old)));
-        // If a lost group lives on all members, remove the member instead of replacing it. The new
-        // member's empty replica would keep 'keyspace recover' from discarding the damaged group.
+        // If a group that is replicated on all members has no intact replica left, remove the
+        // member instead of replacing it. A new member would get an empty replica of that group,
+        // which would keep 'keyspace recover' from discarding the damaged group.
         boolean removes = lostGroups.stream().anyMatch(group -> !group.isPlaced());
         String id = commands.newName(old.id());
         String address = old.listing().getPeerAddress();

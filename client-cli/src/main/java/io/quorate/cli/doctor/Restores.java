@@ -23,9 +23,10 @@ final class Restores {
     private Restores() {}
 
     /**
-     * Chooses the backup to restore: the latest of this cluster's current history (timeline) or of
-     * one that it descends from. If no node has a log to identify the cluster by, chooses the
-     * newest backup.
+     * Chooses the backup to restore: the latest one from this cluster's current history, or from an
+     * earlier history that the current one descends from. A history is a timeline, which a restore
+     * or a loss of data ends. If no node has a log to identify the cluster by, chooses the newest
+     * backup.
      */
     static Optional<StoredBackups.Summary> choose(ClusterView cluster) {
         if (cluster.facts.backups().isEmpty()) return Optional.empty();
@@ -33,9 +34,10 @@ final class Restores {
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // No history ids are known, as when the facts come from 'kvd --inspect'. The cluster id
-        // alone is weak evidence, because a wiped and recreated cluster has the same id. So reject
-        // a backup that has history ids if this cluster's version is too old to have any.
+        // If the cluster's history (timeline) ids are unknown, as with 'kvd --inspect' reports,
+        // match the backup by cluster id. That is weak evidence, because a wiped and recreated
+        // cluster has the same id. So also reject a backup that has history ids if this cluster's
+        // version is too old to have written any.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -349,8 +351,9 @@ final class Restores {
 
     /**
      * The keyspaces in which restoring {@code groups} may leave cross-group transactions partly
-     * applied. After the first epoch, that is every consensus keyspace: at each new epoch, groups
-     * forget which other groups they shared transactions with.
+     * applied. Each restore, recovery or promotion of the cluster begins a new epoch, in which the
+     * groups forget which other groups they shared transactions with. So after epoch 0, this
+     * returns every consensus keyspace.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

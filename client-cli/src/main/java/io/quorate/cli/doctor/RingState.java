@@ -81,8 +81,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether no replica that answers has all its acknowledged writes, while a replica that is
-     * leaving the ring, and may have them, does not answer or no longer takes part in replication.
+     * Whether the only complete copy of the keys may be on an unavailable replica that is leaving
+     * the ring. True if {@link #complete} is empty, and some leaving replica does not answer or has
+     * stopped taking part in replication.
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()

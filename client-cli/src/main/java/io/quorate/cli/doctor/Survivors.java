@@ -120,8 +120,9 @@ final class Survivors {
     }
 
     /**
-     * Whether the promotion should wait for the standby site to catch up. True if the site still
-     * follows the working leader of some group: waiting lets that group lose no writes.
+     * Whether the promotion should wait for the standby site to catch up. True if some group still
+     * has a working leader that replicates to that site, because that group loses no writes if the
+     * promotion waits.
      */
     boolean awaitsStandby() {
         return awaitsStandby;
@@ -195,8 +196,9 @@ final class Survivors {
     }
 
     /**
-     * Whether the group has intact replicas, and none of them is among the survivors. The group can
-     * continue on a damaged store, but only an intact replica could repair that store.
+     * Whether the group has intact replicas, but none of them is among the survivors. The group
+     * could then continue on a survivor's damaged store, but would have no replica from which to
+     * repair that store.
      */
     private boolean leavesOutEveryIntactCopy(GroupState group) {
         List<String> intact =
@@ -323,10 +325,10 @@ final class Survivors {
     }
 
     /**
-     * The keyspaces in which this choice may leave cross-group transactions partly applied: those
-     * of each pair of groups that share transactions, if either group loses log entries. A replica
-     * with unapplied entries is assumed to share transactions with every group, since any such
-     * entry may be the first.
+     * The keyspaces in which this choice may leave cross-group transactions partly applied. If two
+     * groups have shared a transaction and either loses log entries, the keyspaces of both are
+     * listed. A replica with unapplied entries is assumed to have shared transactions with every
+     * group, because any of those entries may be its first transaction with another group.
      */
     List<String> torn() {
         Set<Integer> torn = new TreeSet<>();

@@ -20,8 +20,9 @@ import java.util.Optional;
 public record Finding(String checker, Verdict verdict) {
 
     /**
-     * Tells the checker which session guarantees to verify: all four for an operation in a session,
-     * and none for any other operation.
+     * Tells the checker to verify all four session guarantees (read-your-writes, monotonic reads,
+     * monotonic writes, writes-follow-reads) for an operation in a session, and none for any other
+     * operation.
      */
     private static final Promises IN_SESSIONS = (operation, _) -> operation.session() != 0;
 

@@ -54,9 +54,10 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces this member's client if it has failed over, because it would keep using the
-         * wrong member. A client starts with only this member's address, so its first response
-         * gives this member's id. A later response with another id shows a failover.
+         * Replaces this member's client if it has failed over to another member, because it would
+         * keep reading from that other member. A client starts with only this member's address, so
+         * its first response carries this member's id. A later response with another id shows a
+         * failover.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered

@@ -113,8 +113,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * Rethrows the failure, which crashes the client. This workload records failed requests in the
-     * history, so an exception from a step is a bug.
+     * Rethrows the failure, which crashes the client. This workload's clients catch failed requests
+     * and record them in the history, so an exception that gets here is a bug.
      */
     @Override
     void onFailure(KvException failed) {

@@ -7,9 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AuditLog {
 
     /**
-     * The heap limit for pipelined operations that await their results. A follower that forwards a
-     * pipeline may read many operations before the first result. Operations beyond the limit get no
-     * audit line, and count as lost.
+     * The most heap for remembering pipelined operations until their results arrive and can be
+     * logged. A follower that forwards a pipeline may receive many operations before the first
+     * result. Operations beyond the limit get no audit line, and are counted as lost lines.
      */
     private static final long PENDING_BYTES_MAX = 16 << 20;
 

@@ -11,14 +11,15 @@ public final class TokenBucket {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The longest that a user's bucket may need to refill. Watch responses take tokens even from an
-     * empty bucket, and are never delayed, so without this cap the debt could grow without end.
+     * Caps a user's token debt: the bucket is full again at most this long after tokens were last
+     * taken. Watch responses are never delayed, and take tokens even from an empty bucket, so
+     * without this cap the debt could grow without end.
      */
     private static final long USER_REFILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerToken;
 
-    /** The bucket counts as empty while the time until it is full again exceeds this value. */
+    /** The bucket has no token to give while it needs longer than this to become full again. */
     private final long emptyNanos;
 
     private final long refillNanosMax;

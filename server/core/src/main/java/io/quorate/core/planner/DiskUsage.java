@@ -11,8 +11,8 @@ public record DiskUsage(long usedBytes, long freeBytes) {
     public static final DiskUsage UNKNOWN = new DiskUsage(0, 1L << 52);
 
     /**
-     * The disk usage thresholds ignore a replica that is smaller than the disk's free space divided
-     * by this number.
+     * A replica is negligible if it is smaller than the disk's free space divided by this number.
+     * The planner's limits on disk usage do not apply to a negligible replica.
      */
     private static final int NEGLIGIBLE_DIVISOR = 1_000;
 

@@ -23,10 +23,10 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Plans the work that must precede the group's next move. That is either cancelling a
-     * switchover or move that cannot finish, or starting a switchover, which moves the group's
-     * votes to the primary site. Returns true if there is no such work and no move is running, so a
-     * new move may begin.
+     * Plans the work that must precede the group's next replica move. It cancels a move or a
+     * switchover (a transfer of the group's votes to the primary site) that cannot finish, or
+     * starts a switchover that is due. Returns true if there is no such work and no move is
+     * running, so a new move may begin.
      */
     boolean finishOpenWork() {
         SortedSet<NodeId> voting = voting();
@@ -110,8 +110,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
         if (plan.isPaused()) return Optional.of(SitePlan.PAUSED);
         if (!cluster.groups().containsKey(group))
             return Optional.of("the group has no leader, or is divided: see 'kvctl digest'");
-        // Do not remove a surplus replica that still votes while a switchover is demoting it. If
-        // the switchover is cancelled, the group needs that replica's vote.
+        // Do not remove a surplus replica that is due to become a learner but still votes. The
+        // switchover (the transfer of votes to another site) that demotes it may yet be cancelled,
+        // and the group would then need that replica's vote.
         if (move.reason() == Reason.COPIES
                 && move.from()
                         .flatMap(set::replicaOn)

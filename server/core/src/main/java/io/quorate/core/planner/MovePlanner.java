@@ -94,8 +94,8 @@ public final class MovePlanner {
 
     /**
      * Chooses the node whose replica to remove from a group that has too many. Learners are removed
-     * first. In a tie the leader is kept, because if the group's replicas have diverged, the leader
-     * has the state that the operator chose to keep.
+     * first. In a tie the leader is kept. That matters after the replicas have diverged: the
+     * operator then chooses one replica's state to keep, and the leader has that state.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

@@ -78,8 +78,8 @@ public final class NodeLoads {
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
         // A ring's move stalls while one of the ring's nodes is down or removed. Do not count a
-        // stalled move toward MOVES_MAX, or it could block the repair of that node's other
-        // replicas.
+        // stalled move toward MOVES_MAX, the limit on concurrent moves per node. Otherwise it could
+        // block the moves that rebuild the absent node's other replicas.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);

@@ -97,9 +97,9 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The nodes that keep their spare replicas for a destination that has few replicas, but is
-        // busy with other moves now. If these nodes gave the replicas to a destination with more
-        // replicas instead, replicas would have to move twice.
+        // The source nodes that are reserved for an emptier destination, which cannot take their
+        // replicas yet because of other moves. If a reserved node gave its replicas to a fuller
+        // destination instead, the emptier one would need a second move later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {

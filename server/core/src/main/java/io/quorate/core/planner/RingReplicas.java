@@ -14,11 +14,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rules for moving the replicas of one ring (quorum keyspace). Moves are costly. A ring can
- * have only {@link Dot#SEATS_MAX} replicas over its whole lifetime, and each move uses up one of
- * them. Also, during a move, a request that overrides the R or W quorum may miss a write. So the
- * planner moves a ring's replicas only for a repair, a drain or a site switchover, and never to
- * balance load.
+ * The rules for moving the replicas of one ring (quorum keyspace). The planner moves them only for
+ * a repair, a drain or a site switchover, and never to balance load, because a move has two costs.
+ * Each new replica uses up one of the ring's {@link Dot#SEATS_MAX} replica numbers, which are never
+ * reused. And during a move, a request that overrides the R or W quorum may miss a write.
  */
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
@@ -116,8 +115,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     private Optional<String> whyNoMove() {
-        // A ring can have only SEATS_MAX replicas over its lifetime. Reserve the last few of these
-        // slots for replacing members that are removed from the cluster.
+        // Each new replica uses up one of the ring's SEATS_MAX replica numbers (seats) for good.
+        // Reserve the last few numbers for replacing members that are removed from the cluster.
         return ring.seats().size() >= Dot.SEATS_MAX - ring.settings().copies()
                 ? Optional.of(
                         "it has had nearly "

@@ -80,9 +80,9 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // Only the destinations that spread the group over the most zones and hosts qualify. A
-            // repair takes any of them that is not busy with other moves. Any other move needs one
-            // with the fewest replicas, and waits while those are busy.
+            // Consider only the destinations that spread the group over the most zones and hosts. A
+            // repair may use any of them that is not busy with other moves. Any other move may use
+            // only those that hold the fewest replicas, and waits while all of those are busy.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =
