@@ -159,8 +159,8 @@ public final class Router {
     }
 
     /**
-     * Routes an unsplit call, or one part of a split call. Applies the rules listed at
-     * {@link #route}, except those for splitting a call and for a call that was already forwarded.
+     * Routes an unsplit call, or one part of a split call. Applies the rules listed at {@link
+     * #route}, except those for splitting a call and for a call that was already forwarded.
      */
     <Q, A> CallRoute<Q, A> routeInGroup(
             MethodSpec<Q> spec,

@@ -60,9 +60,9 @@ final class EtcdKeyspaces {
     /**
      * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for it. For a stream
      * with the require-leader header, also waits for a leader to be elected. If a stream is
-     * forwarded to another member, only a timeout of this wait gives the client "no leader".
-     * {@link ResumableStream} replaces the other member's "no leader" errors, so that the client
-     * reopens the stream.
+     * forwarded to another member, only a timeout of this wait gives the client "no leader". {@link
+     * ResumableStream} replaces the other member's "no leader" errors, so that the client reopens
+     * the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();

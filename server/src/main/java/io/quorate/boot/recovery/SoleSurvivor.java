@@ -6,6 +6,7 @@ import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.PromotionFile;
+import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -61,7 +62,7 @@ import java.util.function.Consumer;
  *
  * <p>With placed replicas on other nodes, only a node that is too damaged for {@code kvctl
  * placement recover} may go on like this. The directory then changes as it does in that recovery. A
- * placed replica that differs from its lost majority can never be repaired, so its group is lost.
+ * replica that differs from its lost majority can never be repaired, so its group is lost.
  */
 public final class SoleSurvivor {
 
@@ -92,7 +93,8 @@ public final class SoleSurvivor {
 
     /**
      * Makes the node, which must be down, the only member. Returns one line for the operator.
-     * Throws, and changes nothing, if the node runs or has no usable data.
+     * Throws if the node runs or has no usable data, and has then changed no more than a start
+     * would.
      *
      * @param announce gets the lines that say what is given up, before anything changes
      */
@@ -141,6 +143,7 @@ public final class SoleSurvivor {
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
         List<String> damaged = new ArrayList<>();
+        SortedMap<GroupId, String> diverged = new TreeMap<>();
         boolean hasDamage = false;
         SortedSet<GroupId> lost = new TreeSet<>();
         SortedMap<GroupId, Long> lastEntries = new TreeMap<>();
@@ -156,7 +159,7 @@ public final class SoleSurvivor {
             StateDirectories stores = opened.directories();
             boolean hasDiverged =
                     !stores.wasUnopened()
-                            && location.placed().isPresent()
+                            && recordsLosses
                             && CorruptionChecker.differsFromMajority(
                                     replica.id(), opened.state(), stores.initialSnapshotIndex());
             // Only placement refuses an intact node, and reading a whole store takes long.
@@ -172,6 +175,7 @@ public final class SoleSurvivor {
             }
             var log = new GroupLog(replica.log(), route.engine(), opened.recovered());
             boolean isLost = hasDiverged || isLost(replica, log);
+            if (hasDiverged) diverged.put(replica.log(), location.keyspace().name());
             if (isLost) lost.add(location.group());
             if (isLost && recordsLosses) continue;
             lastEntries.put(location.group(), last(log.found).index());
@@ -208,6 +212,13 @@ public final class SoleSurvivor {
                             + " two clusters");
         if (!affected.isEmpty()) announce.accept(headline(self, before));
         losses.lines().forEach(line -> announce.accept("  " + line));
+        Path dataDir = storage.directory().path();
+        for (var replica : diverged.entrySet())
+            announce.accept(
+                    "The diverged store of %s is kept in %s. Delete it when you no longer need it"
+                            .formatted(
+                                    replica.getValue(),
+                                    RosterFile.keepDiverged(dataDir, replica.getKey())));
         List<Command> record = new ArrayList<>();
         if (beginsEpoch && recordsLosses) {
             // A ring that had other members may be ahead of this directory, and is left alone.
@@ -229,7 +240,6 @@ public final class SoleSurvivor {
         boolean fences =
                 !isFenced(self, storage.promotion())
                         && (beginsEpoch || storage.promotion().plan().isPresent());
-        Path dataDir = storage.directory().path();
         if (!fences) PromotionFile.delete(dataDir);
         else PromotionFile.write(dataDir, PromotionState.ofSurvivor(config.node().site(), alone));
         if (appends.isEmpty()) return self + " is already the only member";
@@ -508,7 +518,8 @@ public final class SoleSurvivor {
                 && version(storage, first) >= ClusterVersion.WITH_SAFE_RECOVERY) return;
         throw new StartupException(
                 "the cluster uses placement, and the replicas on other nodes would be lost: start"
-                        + " all members that are left, and run 'kvctl placement recover'");
+                        + " all members that are left, and run 'kvctl placement recover'. Start"
+                        + " a member whose scrub has found wrong rows with --scrub-rate 0");
     }
 
     private static void close(NodeStorage storage) throws StartupException {

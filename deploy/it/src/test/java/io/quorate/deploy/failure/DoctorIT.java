@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
@@ -231,16 +232,17 @@ class DoctorIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theLastSurvivorKeepsItsOtherKeyspacesIfAPlacedReplicaIsCorrupt(boolean diverges)
-            throws Exception {
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void theLastSurvivorKeepsItsOtherKeyspacesIfAReplicaIsCorrupt(
+            boolean isPlaced, boolean diverges) throws Exception {
         // At this rate, no snapshot repairs the replica before the others are lost.
         try (var cluster =
                         LocalCluster.started(
-                                "doctor-last-" + diverges, 3, "--snapshot-rate=64KiB");
+                                "doctor-last-" + isPlaced + diverges, 3, "--snapshot-rate=64KiB");
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             cluster.awaitNewestVersion();
-            cluster.kvctl(0, "keyspace", "create", "logs", "--group", "new", "--copies", "3");
+            String create = "keyspace create logs --group new" + (isPlaced ? " --copies 3" : "");
+            cluster.kvctl(0, create.split(" ", -1));
             var random = new Random(1);
             byte[] value = new byte[1 << 20];
             for (int i = 0; i < 8; i++) {
@@ -272,6 +274,14 @@ class DoctorIT {
                     () -> assertEquals("1\n", kvctl(address, "get kept").expect(0).text()));
             take(awaitStep(address, "", "recover_keyspace"), cluster);
             Eventually.holds(() -> kvctl(address, "put b 2 --keyspace logs").expect(0));
+            if (diverges)
+                assertTrue(bytesIn(last.dataDir().resolve("groups/2.diverged")) > 8 << 20);
+        }
+    }
+
+    private static long bytesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
         }
     }
 
