@@ -18,13 +18,9 @@ import io.quorate.core.state.mvcc.RangeCursor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDB;
-import org.slf4j.LoggerFactory;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +29,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What a machine on RocksDB finds after a crash, and what other threads may do beside it. */
 @Tag("slow")
@@ -76,19 +70,11 @@ class RocksCrashTest {
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-cp",
-                        classPath(),
+                        System.getProperty("java.class.path"),
                         Writer.class.getName(),
                         directory.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-    }
-
-    /** Where these classes came from, whoever loaded them. */
-    private static String classPath() {
-        return Stream.of(RocksCrashTest.class, RocksStore.class, RocksDB.class, LoggerFactory.class)
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                .map(location -> Path.of(URI.create(location.toString())).toString())
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Writes forever, and prints the durable index, one number a line. */
