@@ -1,7 +1,7 @@
 package io.quorate.cli.backup;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.base.Polling;
+import io.quorate.cli.base.Poller;
 import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
@@ -166,7 +166,7 @@ final class RingBackup {
 
     private Optional<MemberSnapshots> replicaWith(Token seen, List<MemberSnapshots> candidates) {
         long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
-        return Polling.untilDeadline(PAUSE_NANOS, end)
+        return Poller.untilDeadline(PAUSE_NANOS, end)
                 .await(
                         () -> {
                             failures.clear();

@@ -1,7 +1,7 @@
 package io.quorate.cli.backup;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.base.Polling;
+import io.quorate.cli.base.Poller;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Transactions;
@@ -50,7 +50,7 @@ final class TxnPause implements AutoCloseable {
         this.groups = groups;
         this.paused = new TreeSet<>(groups);
         long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-        if (!Polling.untilDeadline(POLL_NANOS, end).await(() -> renew(duration) == 0))
+        if (!Poller.untilDeadline(POLL_NANOS, end).await(() -> renew(duration) == 0))
             isDrained = false;
     }
 

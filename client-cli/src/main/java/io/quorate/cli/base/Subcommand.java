@@ -157,7 +157,7 @@ public abstract class Subcommand extends KvctlCommand {
      */
     protected final boolean pollUntil(BooleanSupplier condition, long deadlineNanos) {
         return !wasInterrupted()
-                && Polling.untilDeadline(POLL_NANOS, deadlineNanos - POLL_NANOS)
+                && Poller.untilDeadline(POLL_NANOS, deadlineNanos - POLL_NANOS)
                         .interruptedWith(this)
                         .await(condition);
     }

@@ -1,6 +1,6 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.base.Polling;
+import io.quorate.cli.base.Poller;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
@@ -67,7 +67,7 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
     private void awaitService(KvClient client, List<Integer> groups) {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         if (!groups.isEmpty())
-            Polling.untilDeadline(RETRY_NANOS, deadline).await(() -> !isStillLost(client));
+            Poller.untilDeadline(RETRY_NANOS, deadline).await(() -> !isStillLost(client));
     }
 
     private boolean isStillLost(KvClient client) {

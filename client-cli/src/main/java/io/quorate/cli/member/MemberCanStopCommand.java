@@ -1,7 +1,7 @@
 package io.quorate.cli.member;
 
 import io.quorate.cli.base.Futures;
-import io.quorate.cli.base.Polling;
+import io.quorate.cli.base.Poller;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.client.CheckResult;
 import io.quorate.client.KvClient;
@@ -53,7 +53,7 @@ final class MemberCanStopCommand extends Subcommand {
     protected int run(KvClient client) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         CheckResult result =
-                Polling.untilDeadline(POLL_NANOS, deadline - POLL_NANOS)
+                Poller.untilDeadline(POLL_NANOS, deadline - POLL_NANOS)
                         .interruptedWith(this)
                         .await(() -> check(client), answer -> !waits || isSafe(answer));
         String verdict = isSafe(result) ? " can stop." : " cannot stop now.";

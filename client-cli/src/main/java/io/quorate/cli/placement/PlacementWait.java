@@ -1,6 +1,6 @@
 package io.quorate.cli.placement;
 
-import io.quorate.cli.base.Polling;
+import io.quorate.cli.base.Poller;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.base.WaitLimit;
 import io.quorate.client.KvClient;
@@ -36,7 +36,7 @@ public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit
                             .forEach(note -> command.streams().error(note + "."));
                     return groups.isEmpty();
                 };
-        return new Polling(PAUSE_NANOS, limit::isReached, command::wasInterrupted)
+        return new Poller(PAUSE_NANOS, limit::isReached, command::wasInterrupted)
                 .await(() -> status().filter(isDone), Optional::isPresent);
     }
 

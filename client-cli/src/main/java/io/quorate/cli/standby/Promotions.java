@@ -1,6 +1,6 @@
 package io.quorate.cli.standby;
 
-import io.quorate.cli.base.Polling;
+import io.quorate.cli.base.Poller;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ErrorMessages;
 import io.quorate.cli.output.ExitCode;
@@ -34,7 +34,7 @@ final class Promotions {
     static <T> Optional<T> await(
             Subcommand command, Duration timeout, Supplier<T> ask, Predicate<T> isDone) {
         long deadline = System.nanoTime() + TIMEOUT.plus(timeout).toNanos();
-        return Polling.untilDeadline(POLL_NANOS, deadline)
+        return Poller.untilDeadline(POLL_NANOS, deadline)
                 .interruptedWith(command)
                 .await(() -> answerOf(ask).filter(isDone), Optional::isPresent);
     }

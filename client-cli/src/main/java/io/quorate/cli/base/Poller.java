@@ -12,16 +12,16 @@ import java.util.function.Supplier;
  * @param isTimeUp whether the time limit is reached; checked before each pause
  * @param isInterrupted whether Ctrl-C has closed the client, so that no request may follow
  */
-public record Polling(long pauseNanos, BooleanSupplier isTimeUp, BooleanSupplier isInterrupted) {
+public record Poller(long pauseNanos, BooleanSupplier isTimeUp, BooleanSupplier isInterrupted) {
 
-    /** Polling that gives up once {@link System#nanoTime} has reached the deadline. */
-    public static Polling untilDeadline(long pauseNanos, long deadlineNanos) {
-        return new Polling(pauseNanos, () -> System.nanoTime() - deadlineNanos >= 0, () -> false);
+    /** A poller that gives up once {@link System#nanoTime} has reached the deadline. */
+    public static Poller untilDeadline(long pauseNanos, long deadlineNanos) {
+        return new Poller(pauseNanos, () -> System.nanoTime() - deadlineNanos >= 0, () -> false);
     }
 
     /** Returns a copy that also gives up when the command is interrupted by Ctrl-C. */
-    public Polling interruptedWith(Subcommand command) {
-        return new Polling(pauseNanos, isTimeUp, command::wasInterrupted);
+    public Poller interruptedWith(Subcommand command) {
+        return new Poller(pauseNanos, isTimeUp, command::wasInterrupted);
     }
 
     /**
