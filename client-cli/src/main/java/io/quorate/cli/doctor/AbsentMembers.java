@@ -106,22 +106,31 @@ final class AbsentMembers {
                         .filter(failure -> failure.kind() == Facts.Failure.Kind.SILENT)
                         .map(Facts.Failure::address)
                         .filter(facts.endpoints()::contains)
-                        .toList();
+                        .collect(Collectors.toCollection(ArrayList::new));
         var absent = new TreeSet<>(Node.ids(cluster.nodes()));
         absent.addAll(facts.gone());
-        absent.addAll(cluster.status.getRemovedIdsList());
         facts.inspected().forEach(report -> absent.add(PartialFacts.idOf(report)));
         facts.answers().stream()
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
+        // An operator who names one member by its advertised address names the others so too. Then
+        // a member with a known address explains only that address. Otherwise the endpoints may be
+        // other names of the members, and only their number can be compared.
+        if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
+                .isEmpty()) {
+            for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
+                silent.remove(node.address());
+                absent.remove(node.id());
+            }
+        }
         if (silent.size() <= absent.size()) return Optional.empty();
         return Optional.of(
                 Step.of(
                         Step.Kind.START_MEMBERS,
-                        "More endpoints are silent ("
+                        "The missing members do not explain all silent endpoints ("
                                 + String.join(", ", silent)
-                                + ") than members are missing. One may be a member that was added"
+                                + "). One may be a member that was added"
                                 + " last, with the newest data. Start all nodes that still have"
                                 + " their disks. Leave any other address out of --endpoints."
                                 + IF_NO_START,

@@ -139,6 +139,12 @@ final class ClusterFacts {
         return this;
     }
 
+    /** Leaves the address of a node that does not run out of {@code --endpoints}. */
+    ClusterFacts withoutEndpoint(String id) {
+        ids.remove(id);
+        return this;
+    }
+
     MemberFacts.Builder of(String id) {
         return running.get(id);
     }

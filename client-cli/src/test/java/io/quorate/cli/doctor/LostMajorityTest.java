@@ -27,6 +27,20 @@ class LostMajorityTest {
     }
 
     @Test
+    void aMemberThatWasRemovedLongAgoDoesNotExplainASilentEndpoint() {
+        var cluster = new ClusterFacts("n1 n2 n3 n4").stop("n2", "n3", "n4").remove("n4");
+        cluster.withoutEndpoint("n4").unknownNode("n5");
+        assertEquals("start all", cluster.firstStep("n2", "n3"));
+    }
+
+    @Test
+    void aLostMemberThatIsLeftOutOfTheEndpointsDoesNotExplainAnotherAddress() {
+        var cluster = new ClusterFacts("n1 n2 n3").stop("n2", "n3").withoutEndpoint("n2");
+        assertEquals("placement recover n2 n3 | " + FIRST, cluster.firstStep("n2", "n3"));
+        assertEquals("start all", cluster.unknownNode("n4").firstStep("n2", "n3"));
+    }
+
+    @Test
     void silentMembersAreStartedBeforeAnythingIsGivenUp() {
         var cluster = new ClusterFacts("n1 n2 n3").stop("n1", "n2");
         assertEquals(
