@@ -123,9 +123,12 @@ public final class FileDisk implements Disk {
         fsync(directory);
     }
 
-    /** Makes the creation, renaming and deletion of the files in a directory durable. */
-    public static void fsync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, READ)) {
+    /**
+     * Makes a file's content durable, or the creation, renaming and deletion of a directory's
+     * files.
+     */
+    public static void fsync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, READ)) {
             channel.force(true);
         }
     }

@@ -165,7 +165,7 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
             return home.state().keyspaces().named(listed.name()).map(this::toWire);
         Optional<NodeReports.Leader> leader =
                 placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
-        if (leader.isEmpty()) return Optional.of(withoutSize(location));
+        if (leader.isEmpty()) return Optional.of(withUnknownSize(location, location.keyspace()));
         // If the leader has stopped reporting, its last report may be arbitrarily stale, so mark
         // the size as unknown. Still send the old numbers: without them, a client before 0.5.0
         // would show an empty keyspace.
@@ -178,10 +178,6 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /** Describes a keyspace or partition whose group is lost, or has not reported to this node. */
-    private io.quorate.v1.Keyspace withoutSize(KeyspaceLocation location) {
-        return withUnknownSize(location, location.keyspace());
-    }
-
     private io.quorate.v1.Keyspace withUnknownSize(KeyspaceLocation location, Keyspace lastKnown) {
         Members cluster = group.engineView().members();
         return toWire(lastKnown).toBuilder()
@@ -199,6 +195,6 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
                 .directory()
                 .named(name)
                 .filter(location -> location.placed().isPresent())
-                .map(this::withoutSize);
+                .map(location -> withUnknownSize(location, location.keyspace()));
     }
 }

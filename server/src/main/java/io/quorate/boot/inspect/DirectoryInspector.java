@@ -170,9 +170,6 @@ public final class DirectoryInspector {
             NodeStorage storage = NodeStorage.dryRun(config, owner, NodeStorage.Purpose.RECOVERY);
             try {
                 SoleSurvivor.check(config, storage);
-                for (Roster.Assignment replica : storage.roster().of(config.id()).replicas()) {
-                    if (replica.location().ring().isEmpty()) tryOpen(config, storage, replica);
-                }
                 return true;
             } finally {
                 close(storage);

@@ -4,7 +4,7 @@ import io.quorate.adapter.file.DryRunDisk;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.api.inspect.Inspection;
 import io.quorate.boot.config.KvdConfig;
-import io.quorate.boot.recovery.SoleSurvivor;
+import io.quorate.boot.recovery.GroupLog;
 import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.JournalBinding;
@@ -243,7 +243,7 @@ final class ReplicaReader {
         long applied = group.state().applied().index();
         facts.applied(applied);
         facts.revision(group.state().revision());
-        var found = new SoleSurvivor.GroupLog(log, engine, group.recovered());
+        var found = new GroupLog(log, engine, group.recovered());
         facts.members(found.newestMembers());
         if (readLogs.contains(log)) {
             LogId last = found.end();

@@ -95,31 +95,6 @@ public record RosterFile(Directory directory, long epoch) {
                 .deleteDirectory(Integer.toString(group.value()));
     }
 
-    /**
-     * Hard-links or copies a group's files into a directory that kvd never opens or deletes, and
-     * returns that directory. The group's stores must be closed.
-     */
-    public static Path keepDiverged(Path dataDir, GroupId group) throws IOException {
-        Path state = statePath(dataDir, group);
-        Path kept = state.resolveSibling(group.value() + ".diverged");
-        FileStateDisk.deleteTree(kept);
-        linkTree(state, kept);
-        return kept;
-    }
-
-    private static void linkTree(Path from, Path to) throws IOException {
-        FileStateDisk directory = FileStateDisk.open(to);
-        try (Stream<Path> children = Files.list(from)) {
-            for (Path child : children.toList()) {
-                String name = child.getFileName().toString();
-                if (Files.isDirectory(child)) linkTree(child, to.resolve(name));
-                else if (!directory.hardLink(from.toAbsolutePath().toString(), name, ".", name))
-                    Files.copy(child, to.resolve(name));
-            }
-        }
-        directory.root().syncDirectory();
-    }
-
     private static List<GroupId> onDisk(Path dataDir) throws IOException {
         if (!Files.isDirectory(dataDir.resolve(GROUPS))) return List.of();
         try (Stream<Path> found = Files.list(dataDir.resolve(GROUPS))) {

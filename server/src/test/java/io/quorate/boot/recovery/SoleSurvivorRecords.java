@@ -18,21 +18,21 @@ import java.util.Map;
 /** Lets tests of other packages do what {@code kvd --sole-survivor} does, to a disk in memory. */
 public final class SoleSurvivorRecords {
 
-    private final List<SoleSurvivor.GroupLog> logs = new ArrayList<>();
+    private final List<GroupLog> logs = new ArrayList<>();
 
     /** Adds a group, group 1 first. */
     public void add(GroupId group, EngineKind engine, RecoveredState found) {
-        logs.add(new SoleSurvivor.GroupLog(group, engine, found));
+        logs.add(new GroupLog(group, engine, found));
     }
 
     public void write(NodeId self, long stateEpoch, Journal journal) {
         try {
             Members alone =
-                    SoleSurvivor.soleMember(self, logs.getFirst(), stateEpoch, PromotionState.NONE);
+                    SurvivorMembership.soleMember(
+                            self, logs.getFirst(), stateEpoch, PromotionState.NONE);
             List<GroupAppend> records =
-                    SoleSurvivor.records(logs, alone, Map.of(), List.of(), List.of());
+                    SurvivorMembership.records(logs, alone, Map.of(), List.of(), List.of());
             if (!records.isEmpty()) journal.write(records);
-
         } catch (StartupException | IOException refused) {
             throw new AssertionError(self + " cannot go on alone", refused);
         }

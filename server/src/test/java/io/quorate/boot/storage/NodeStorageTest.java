@@ -322,6 +322,32 @@ final class NodeStorageTest {
     }
 
     @Test
+    void aSecondRunFencesTheOldMembersIfTheFirstEndedAfterItsJournalWrite() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        Path dataDir = directory.resolve("n1");
+        // A directory in the file's place makes the last step of the run fail.
+        Path obstacle = dataDir.resolve(PromotionFile.FILE);
+        assertThrows(
+                StartupException.class,
+                () -> SoleSurvivor.recover(config("n1"), _ -> obstacle.toFile().mkdir()));
+        Files.delete(obstacle);
+
+        assertEquals("n1 is already the only member", survive());
+
+        assertFalse(PromotionFile.read(dataDir).plan().orElseThrow().includes(N2));
+    }
+
+    @Test
+    void aSoleSurvivorThatCannotWriteItsPromotionFileLeavesItsJournalAlone() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        Path obstacle = Files.createDirectory(directory.resolve("n1/promotion.next.new"));
+        assertThrows(StartupException.class, this::survive);
+        Files.delete(obstacle);
+
+        start("n1", storage -> assertEquals(3, storage.first().recovered().tail().size()));
+    }
+
+    @Test
     void aFencedSoleSurvivorWarnsOfTwoClusters() throws Exception {
         start("n1", NodeStorageTest::takePart);
         Members other = Members.withoutAddresses(List.of(N2), List.of()).inEpoch(1);

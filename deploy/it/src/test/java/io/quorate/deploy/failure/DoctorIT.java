@@ -231,14 +231,30 @@ class DoctorIT {
         }
     }
 
+    enum Corruption {
+        /** The replica differs from the majority, and has stored that verdict. */
+        DIVERGED("data is wrong"),
+        WRONG_CHECKSUM("is damaged"),
+        /** The scrub finds the wrong rows after the majority is gone, so no verdict is stored. */
+        WRONG_ROWS("data is wrong");
+
+        final String logged;
+
+        Corruption(String logged) {
+            this.logged = logged;
+        }
+    }
+
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true"})
+    @CsvSource({"true, DIVERGED", "true, WRONG_CHECKSUM", "true, WRONG_ROWS", "false, DIVERGED"})
     void theLastSurvivorKeepsItsOtherKeyspacesIfAReplicaIsCorrupt(
-            boolean isPlaced, boolean diverges) throws Exception {
+            boolean isPlaced, Corruption corruption) throws Exception {
         // At this rate, no snapshot repairs the replica before the others are lost.
         try (var cluster =
                         LocalCluster.started(
-                                "doctor-last-" + isPlaced + diverges, 3, "--snapshot-rate=64KiB");
+                                "doctor-last-" + isPlaced + corruption.ordinal(),
+                                3,
+                                "--snapshot-rate=64KiB");
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             cluster.awaitNewestVersion();
             String create = "keyspace create logs --group new" + (isPlaced ? " --copies 3" : "");
@@ -259,14 +275,21 @@ class DoctorIT {
                     () -> kvctl(address, "get a --keyspace logs --consistency eventual").expect(0));
             Eventually.holds(() -> kvctl(address, "get kept --consistency eventual").expect(0));
             last.terminate();
-            if (diverges) RowCorruptor.diverge(last, 2);
-            else flipBitOfLargeValue(last.dataDir().resolve("groups/2"));
+            List<KvdNode> others = List.of(cluster.node("n1"), cluster.node("n2"));
+            switch (corruption) {
+                case DIVERGED -> RowCorruptor.diverge(last, 2);
+                case WRONG_CHECKSUM -> flipBitOfLargeValue(last.dataDir().resolve("groups/2"));
+                case WRONG_ROWS -> {
+                    RowCorruptor.flipDigest(last, 2);
+                    KvdNode.killAtOnce(others);
+                }
+            }
             cluster.start(last);
             last.await(
                     Duration.ofMinutes(1),
                     "its replica is quarantined",
-                    () -> last.log().contains(diverges ? "data is wrong" : "is damaged"));
-            KvdNode.killAtOnce(List.of(cluster.node("n1"), cluster.node("n2")));
+                    () -> last.log().contains(corruption.logged));
+            if (corruption != Corruption.WRONG_ROWS) KvdNode.killAtOnce(others);
 
             take(awaitStep(address, " --gone n1,n2", "sole_survivor"), cluster);
 
@@ -274,7 +297,7 @@ class DoctorIT {
                     () -> assertEquals("1\n", kvctl(address, "get kept").expect(0).text()));
             take(awaitStep(address, "", "recover_keyspace"), cluster);
             Eventually.holds(() -> kvctl(address, "put b 2 --keyspace logs").expect(0));
-            if (diverges)
+            if (corruption == Corruption.DIVERGED)
                 assertTrue(bytesIn(last.dataDir().resolve("groups/2.diverged")) > 8 << 20);
         }
     }
