@@ -56,7 +56,8 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // The error came from a file. Standard output still works, so flush it.
+                // This I/O error came from a file, not from standard output, which can still be
+                // flushed.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

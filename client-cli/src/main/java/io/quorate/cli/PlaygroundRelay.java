@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The TCP proxy between the nodes of {@code playground.sh --relay}, which allows network partitions
- * without root. The link between n1 and n3 is cut while a control directory has the file {@code
- * 1-3}.
+ * The TCP proxy between the nodes of {@code playground.sh --relay}. It simulates network partitions
+ * without root privileges. For example, the link between n1 and n3 is down while a file named
+ * {@code 1-3} exists in the control directory.
  *
  * <p>The arguments are that directory and the nodes' peer ports. The relay listens on each port of
  * 127.0.0.1, and forwards to the same port of 127.0.0.2. It carries no UDP, so the members probe

@@ -190,8 +190,8 @@ public record Dispatcher(
         }
 
         /**
-         * Resolves the keyspace named by the call's header, or else the user's home (default)
-         * keyspace. That keyspace determines the call's group.
+         * Resolves the keyspace named by the call's header, or else the user's own default ("home")
+         * keyspace. That keyspace determines which consensus group serves the call.
          */
         private void selectKeyspace() {
             if (!selection.isPossible()) return;
@@ -283,8 +283,9 @@ public record Dispatcher(
         }
 
         /**
-         * Pauses the call while this node catches up on users and keyspaces from group 1's leader.
-         * Then runs {@code then}, whether or not the catch-up succeeded.
+         * Pauses the call while this node catches up on users and keyspaces from the leader of
+         * group 1, the consensus group that stores them. Then runs {@code then}, whether or not the
+         * catch-up succeeded.
          */
         private void catchUp(int heldBytes, Runnable then) {
             steps.pause();
@@ -314,8 +315,9 @@ public record Dispatcher(
         }
 
         /**
-         * Subtracts the time that a pipeline batch has waited on this node from the batch's write
-         * timeouts. This also applies to a batch that will be forwarded.
+         * If the request is a batch of pipelined operations, subtracts the time that it has waited
+         * on this node from its write timeouts. This also applies to a batch that will be
+         * forwarded.
          */
         @SuppressWarnings("unchecked") // The batch keeps its type.
         private Q withTimeLeft(Q request, long arrivedNanos) {

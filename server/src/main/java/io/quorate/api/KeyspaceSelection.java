@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * The keyspace to use for a call's requests that do not name one. It comes from the call's keyspace
- * header, or else is the user's home (default) keyspace. Runs on the event loop.
+ * header, or else is the user's own default ("home") keyspace. Runs on the event loop.
  */
 final class KeyspaceSelection {
 
@@ -24,17 +24,20 @@ final class KeyspaceSelection {
 
     /**
      * The selected keyspace's name. Initially the value of the keyspace header; without that
-     * header, it becomes the user's home keyspace after authentication.
+     * header, it becomes the user's own default ("home") keyspace after authentication.
      */
     private Optional<String> name;
 
-    /** Whether the client has sent the call to group 1, and the keyspace is in another group. */
+    /**
+     * Whether the client has sent the call to the default consensus group (group 1), although the
+     * selected keyspace is stored in another group.
+     */
     private boolean isMisrouted;
 
     /**
-     * Whether the client sent the call to group 1 although the selected keyspace is in another
-     * group, and left the keyspace name empty in its latest request. Such a request is refused, and
-     * the client is told to name the keyspace.
+     * Whether the latest request must be refused, with an error that tells the client to name the
+     * keyspace. That is so if the request named none, and was sent to the default consensus group
+     * (group 1) although the keyspace selected for it is stored in another group.
      */
     private boolean needsName;
 
@@ -46,7 +49,7 @@ final class KeyspaceSelection {
 
     /**
      * Whether a keyspace may be selected for this call: the call has the keyspace header, or at
-     * least one user has a home keyspace.
+     * least one user has a default ("home") keyspace of their own.
      */
     boolean isPossible() {
         return isPossible;
@@ -63,9 +66,10 @@ final class KeyspaceSelection {
     }
 
     /**
-     * The error for a request that names no keyspace, if the user's home (default) keyspace is
-     * outside group 1 and the client chooses groups itself, as the Java client does. Such a client
-     * would keep sending these requests to group 1. Empty for any other request.
+     * The error that tells the client to name the keyspace in its request; empty if it need not. A
+     * client that chooses consensus groups itself, as the Java client does, sends every request
+     * without a keyspace name to the default group (group 1). That is the wrong group if the user's
+     * own default ("home") keyspace is stored in another.
      */
     Optional<StatusRuntimeException> whyMustBeNamed() {
         return needsName

@@ -62,7 +62,7 @@ public record MethodSpec<Q>(
         OF_MEMBER,
         /**
          * The method operates on one keyspace or on that keyspace's group. A header or the user's
-         * home keyspace may select the keyspace.
+         * own default ("home") keyspace may select the keyspace.
          */
         IN_KEYSPACE,
         /**
@@ -83,14 +83,14 @@ public record MethodSpec<Q>(
      * The keyspaces that a request names, which determine its route. If they are in several groups,
      * the request goes to the lowest-numbered group.
      *
-     * @param mayBeRing whether the request may be routed to a quorum keyspace. If false, a request
-     *     that names a quorum keyspace goes to group 1
+     * @param mayBeRing whether the request may be routed to a quorum (leaderless) keyspace. If
+     *     false, a request that names such a keyspace goes to the default group, group 1
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
         /**
          * The target of a request that is not routed by keyspace. The request goes to the group
-         * that the call's header names, or else to group 1.
+         * that the call's header names, or else to the default group, group 1.
          */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);

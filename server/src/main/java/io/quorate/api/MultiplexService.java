@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The gRPC service that lets a client carry its pipelines to many groups over one {@link
- * MultiplexedStream}. The service is only a transport: each pipeline goes through the memory
- * limiter and the {@link Dispatcher} like a separate gRPC call. Runs on the event loop.
+ * The gRPC service that lets a client carry its pipelines (streaming {@code Kv.Pipeline} calls) to
+ * many consensus groups over one {@link MultiplexedStream}. The service is only a transport: each
+ * pipeline goes through the memory limiter and the {@link Dispatcher} like a separate gRPC call.
+ * Runs on the event loop.
  */
 public final class MultiplexService {
 

@@ -19,9 +19,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Finds the leader and the nearest replica of a group that is placed on other nodes, so that this
- * node cannot serve it. It relies on the status reports that the other nodes send. Runs on the
- * event loop.
+ * Finds the leader and the nearest replica of a consensus group whose replicas are all on other
+ * nodes. Relies on the status reports that the other nodes send. Runs on the event loop.
  *
  * @param connected finds another member, if this node is connected to it
  * @param isInOtherSite whether a node is in another site than this one

@@ -44,9 +44,9 @@ import java.util.function.Supplier;
  * <p><b>Which group?</b> The {@link Dispatcher} asks this first, because rights are checked in that
  * group. A client may name the group in a header, as the Java client does. Otherwise the group is
  * that of the request's keyspace ({@link #groupOf(Target)}). A request that names no keyspace uses
- * the keyspace in the call's header or the user's home keyspace ({@link #groupOf(GroupId, GroupId,
- * Metadata)}), and else the default keyspace, which is in group 1. {@link RoutingHeaders} has the
- * exceptions that released clients rely on.
+ * the keyspace in the call's header or the user's own default ("home") keyspace ({@link
+ * #groupOf(GroupId, GroupId, Metadata)}), and else the cluster's default keyspace, which is in
+ * group 1. {@link RoutingHeaders} has the exceptions that released clients rely on.
  *
  * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
  * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
@@ -133,8 +133,8 @@ public final class Router {
      *   <li>A call that another member has forwarded is served here, or refused. It is not
      *       forwarded again.
      *   <li>If a header names another member, the call goes there.
-     *   <li>If the group is placed, so that only some nodes have replicas, and this node has none,
-     *       the call goes to one that has.
+     *   <li>If only some nodes have replicas of the group, and this node has none, the call goes to
+     *       one that has.
      *   <li>If only the leader can serve the call and another member leads, the call goes there.
      *   <li>Otherwise this node serves the call. If it is a follower, its service may still answer
      *       "not the leader", with the leader's address.
@@ -208,7 +208,7 @@ public final class Router {
 
     /**
      * The nodes that hold the group's replicas, if the call must be forwarded to one of them. Empty
-     * if the group is not placed (restricted to some nodes), or if this node can serve the call.
+     * if the group is not restricted to some nodes, or if this node can serve the call.
      */
     private Optional<ReplicaSet> placedElsewhere(MethodSpec<?> spec, GroupId id) {
         if (id.isFirst()) return Optional.empty();
@@ -334,8 +334,8 @@ public final class Router {
     }
 
     /**
-     * Whether a group that is placed on other nodes has a leader, according to the status reports
-     * of those nodes.
+     * Whether a group whose replicas are on other nodes has a leader, according to the status
+     * reports of those nodes.
      */
     public boolean hasLeaderElsewhere(GroupId group) {
         return directory
@@ -361,7 +361,7 @@ public final class Router {
      *
      * @param named the group that the call's headers name, by default group 1
      * @param selected the group of the keyspace that the call's keyspace header names, or else of
-     *     the user's home (default) keyspace
+     *     the user's own default ("home") keyspace
      */
     static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
         return RoutingHeaders.isRoutedByClient(headers) ? named : selected;
@@ -369,8 +369,8 @@ public final class Router {
 
     /**
      * The group of a request's keyspace; for several keyspaces, the lowest-numbered of their
-     * groups. The keyspace directory lists only keyspaces outside group 1, so any name that it does
-     * not list maps to group 1.
+     * groups. The keyspace directory lists only keyspaces outside the default group, group 1, so
+     * any name that it does not list maps to group 1.
      */
     GroupId groupOf(Target target) {
         return inLowestGroup(target)
@@ -412,7 +412,7 @@ public final class Router {
         return new GrpcErrors(peers, group);
     }
 
-    /** Begins to route calls to this node's replica of a group or ring. */
+    /** Begins to route calls to this node's replica of a consensus group or leaderless ring. */
     public void add(GroupId group, GroupCalls calls) {
         groups.put(group, new HostedGroup(calls, byName(calls.services())));
     }

@@ -52,16 +52,17 @@ final class RoutingHeaders {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Send exactly-once writes to group 1, whatever their keyspace: a client id is valid in
-        // only one group. Also send session-consistent requests there, unless their group header
-        // asks for automatic routing: the Java client 0.1.0 assumes that a session's revisions all
-        // come from group 1. If the keyspace is in another group, group 1 returns an error that
-        // tells the client which header to set.
+        // Two kinds of request go to the default group (group 1), whatever their keyspace. One is
+        // an exactly-once write, because its client id is valid in only one group. The other is a
+        // session-consistent request whose group header does not ask for automatic routing, because
+        // the Java client 0.1.0 assumes that a session's revisions all come from group 1. If the
+        // keyspace is in another group, group 1 returns an error that tells the client which header
+        // to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum keyspace. Such a keyspace requires
-        // quorum options and causal contexts, which the client sends only once it knows the
-        // keyspace's kind. The request goes to group 1 instead, whose error tells the client that
-        // kind.
+        // Do not route a Java client's request to a quorum (leaderless) keyspace. Such a keyspace
+        // requires quorum options and causal contexts, which the client sends only once it knows
+        // that the keyspace is leaderless. The request goes to the default group instead, whose
+        // error tells the client so.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }
 

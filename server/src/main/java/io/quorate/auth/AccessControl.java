@@ -77,7 +77,8 @@ public final class AccessControl {
 
     /**
      * Rate-limits a user's sign-outs and password changes. These calls need no permission, yet each
-     * costs a log entry in every group, and a flush of group 1's store to disk.
+     * is costly: it adds a log entry to every consensus group, and flushes the store that holds the
+     * users to disk.
      */
     final AttemptLimiter ownChanges =
             new AttemptLimiter("sign-outs and new passwords of this user", System::nanoTime);
@@ -127,8 +128,8 @@ public final class AccessControl {
     }
 
     /**
-     * Sets the consensus engine of group 1. Access control learns the cluster's members and leader
-     * from that engine.
+     * Sets the consensus engine of group 1, the group that stores the cluster's metadata. That
+     * engine tells this class the cluster's members and leader.
      */
     public void follow(EngineView first) {
         cluster = Optional.of(first);
@@ -198,8 +199,8 @@ public final class AccessControl {
     }
 
     /**
-     * An interceptor that refuses plain-text peer links from other machines while authentication is
-     * on, because anyone who opens a link acts as a member.
+     * An interceptor that refuses plain-text replication streams from other machines while
+     * authentication is on, because anyone who opens such a stream can act as a member.
      */
     public ServerInterceptor linkGuard() {
         return new ServerInterceptor() {

@@ -30,7 +30,7 @@ final class AttemptLimiter {
         this.clock = clock;
     }
 
-    /** A limiter for failed sign-ins. It limits the client's address, never the named user. */
+    /** A limiter for failed sign-ins. It counts them per client address, never per user name. */
     static AttemptLimiter ofSignIns(LongSupplier clock) {
         return new AttemptLimiter("attempts to sign in from this address", clock);
     }

@@ -161,10 +161,10 @@ final class Authenticator {
                 boolean isRevoked =
                         !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
                 Optional<Caller> named = user.map(byName::get).map(User::caller);
-                // If any user has a home keyspace (the one used when its requests name none),
-                // refuse a certificate that names no known user. Otherwise such a user with the
-                // wrong certificate would be treated as anonymous, and would use the default
-                // keyspace instead of its own.
+                // A certificate that names no known user normally counts as anonymous. Refuse it
+                // instead if any user has a home keyspace (a per-user default keyspace). If such a
+                // user presented the wrong certificate, its requests would otherwise go to the
+                // cluster's default keyspace instead of its own.
                 if (isRevoked || (named.isEmpty() && hasHomes)) yield Optional.empty();
                 yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }

@@ -47,10 +47,10 @@ public final class CallAuthorizer {
 
         /**
          * The caller seems to lack a permission, but this node leaves the decision to a later
-         * check. That applies to a pipeline, whose operations are checked one by one, and to an
-         * exactly-once write, which may be the retry of a write that was already applied. Before
-         * the call proceeds, this node catches up with the leader, in case the permission was just
-         * granted.
+         * check. That applies to a pipeline (a stream of operations, each checked separately), and
+         * to an exactly-once write, which may be the retry of a write that was already applied.
+         * Before the call proceeds, this node catches up with the leader, in case the permission
+         * was just granted.
          */
         record Doubtful() implements Verdict {}
 
@@ -117,9 +117,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the call has an authorization header, and this node has not caught up with group 1's
-     * leader since it started. The node may then not know that authentication is on, so it must
-     * catch up first, or it might wrongly ignore the header.
+     * Whether the call has an authorization header, and this node has not yet fetched the latest
+     * users from the leader since it started. Such a node may not know that authentication is on,
+     * and would wrongly ignore the header, so it must catch up first.
      */
     private boolean mayMissUsers(Metadata headers) {
         return !node.sync().hasCaughtUp() && headers.containsKey(AuthorizationHeader.KEY);
@@ -248,9 +248,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Enabling authentication with the "open" flag gives the root role to anonymous callers, so
-        // that they can set up the users. Refuse the flag if this node is configured to reject
-        // anonymous callers: they could not set up any user, so nobody could sign in.
+        // An EnableAuthRequest with the "open" flag gives the root role to anonymous callers, so
+        // that they can create the first users. Refuse that flag if this node is configured to
+        // reject anonymous callers: nobody could then create a user, so nobody could sign in.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -342,9 +342,10 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. Two kinds pass here even if the caller lacks a right. A pipeline
-     * request passes because each of its operations is checked later. An exactly-once write passes
-     * because it may be the retry of a write that succeeded, so only the state machine may deny it.
+     * Authorizes one request. Two kinds of request pass here even if the caller lacks a permission.
+     * A pipeline request (a batch of operations) passes because each operation is checked later. An
+     * exactly-once write passes because it may be the retry of a write that already succeeded,
+     * which only the state machine can tell.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // Only root, or a user who signed in with a password and so has a token, may set a

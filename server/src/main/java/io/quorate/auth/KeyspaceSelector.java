@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Selects the keyspace for a call whose requests name none: the keyspace given by the call's port
- * or header, or else the home keyspace of the calling user. Runs on the event loop.
+ * or header, or else the calling user's home keyspace (a per-user default). Runs on the event loop.
  */
 public final class KeyspaceSelector {
 

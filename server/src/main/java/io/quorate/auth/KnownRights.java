@@ -31,7 +31,7 @@ public final class KnownRights {
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
 
     /**
-     * The keyspaces listed in a {@link Directory}, the cluster's record of which group or ring
+     * The keyspaces listed in a {@link Directory}, the cluster's record of which replica group
      * holds each keyspace. They are indexed by name and by id.
      */
     private record Index(
@@ -61,13 +61,16 @@ public final class KnownRights {
     private final Map<GroupId, KeyValueMachine> otherGroups = new HashMap<>();
     private final Supplier<Directory> directory;
 
-    /** Group 1's state. It has its own field to save a dozen map lookups per call. */
+    /**
+     * The state machine of group 1, which stores the users. It has its own field to save a dozen
+     * map lookups per call.
+     */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     private Optional<NodeReports> reports = Optional.empty();
 
     /**
-     * {@code directory} gives this node's newest record of which group or ring holds each keyspace.
+     * {@code directory} gives this node's newest record of which replica group holds each keyspace.
      */
     KnownRights(Supplier<Directory> directory) {
         this.directory = directory;
@@ -91,7 +94,10 @@ public final class KnownRights {
         else otherGroups.remove(group);
     }
 
-    /** Group 1's users and roles. Only this copy has password and API key hashes. */
+    /**
+     * The original users and roles, as stored in consensus group 1. The other groups' copies lack
+     * the password and API key hashes.
+     */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
     }
@@ -138,14 +144,14 @@ public final class KnownRights {
         return first.orElseThrow().epoch();
     }
 
-    /** Whether this id names a consensus group, rather than a quorum keyspace. */
+    /** Whether this id names a consensus group, rather than a leaderless (quorum) keyspace. */
     boolean hasLog(GroupId group) {
         return group.isFirst()
                 ? first.isPresent()
                 : otherGroups.containsKey(group) || directory.get().replicasOf(group).isPresent();
     }
 
-    /** Whether group 1, as applied on this node, has a keyspace with this name. */
+    /** Whether this node's copy of the cluster metadata (group 1) lists this keyspace name. */
     public boolean hasKeyspace(String name) {
         return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
     }
@@ -181,7 +187,8 @@ public final class KnownRights {
     /**
      * The keyspaces by name and by id. The index is rebuilt whenever the {@link Directory}, the
      * record of where each keyspace lives, changes. It uses the newest directory that this node has
-     * seen, because the local replica of group 1 may lag and still list a deleted group.
+     * seen, because its own replica of the cluster metadata (group 1) may lag and still list a
+     * deleted group.
      */
     @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
     private Index index() {
@@ -205,11 +212,11 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user may use the resources that all keyspaces of a group share: leases, client
-     * registrations and revisions. Only a user with a home keyspace (its own default keyspace) is
-     * restricted here: in group 1, it needs a grant on one of that group's keyspaces. The other
-     * groups need no check here, because every call to them already requires a grant on their
-     * keyspace.
+     * Whether a user may use the leases, client registrations and revisions of a consensus group,
+     * which all keyspaces in the group share. This is false in one case only: the group is group 1
+     * (the default group), and the user has a home keyspace (a per-user default keyspace) but no
+     * grant on any keyspace in group 1. Other groups need no check here, because every call to them
+     * already requires a grant on their keyspace.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()
@@ -226,7 +233,7 @@ public final class KnownRights {
         return keyspaceOf(group).filter(keyspace -> user.owns(keyspace.id())).isPresent();
     }
 
-    /** Whether a user may learn that a group or ring exists. */
+    /** Whether a user may learn that a consensus group or leaderless keyspace exists. */
     boolean sees(Privileges user, GroupId group) {
         return group.isFirst()
                 || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));

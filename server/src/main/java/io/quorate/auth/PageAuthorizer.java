@@ -38,9 +38,9 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user. Uses the status call's access policy, so that the console opens
-     * even on a node that has had no leader for a long time. Most other policies refuse all calls
-     * on such a node.
+     * Requires a signed-in user. Uses the access policy of the Status RPC, so that the web console
+     * opens even on a node that has had no leader for a long time. Under most other policies, such
+     * a node refuses every call, because its copy of the permissions may be outdated.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);

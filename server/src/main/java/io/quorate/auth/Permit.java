@@ -144,7 +144,7 @@ public final class Permit {
 
     /**
      * Authorizes a read. The users and roles come from {@code state} or from this node's replica of
-     * group 1, whichever is newer.
+     * group 1 (the consensus group that stores the originals), whichever is newer.
      */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
@@ -206,7 +206,9 @@ public final class Permit {
                 || user.coversLockOf(row.keyspace(), key);
     }
 
-    /** Authorizes one operation of a pipeline on arrival. It is checked again when it runs. */
+    /**
+     * Authorizes one pipelined operation on arrival. The operation is checked again when it runs.
+     */
     public Access authorize(PipelineOperation operation) {
         return authorize(
                 known.newest(group),
@@ -243,7 +245,7 @@ public final class Permit {
                 != Access.ALLOWED;
     }
 
-    /** Whether the caller may learn that a group or ring exists. */
+    /** Whether the caller may learn that a consensus group or leaderless keyspace exists. */
     public boolean sees(GroupId other) {
         return authorize(known.first(), user -> known.sees(user, other)) == Access.ALLOWED;
     }

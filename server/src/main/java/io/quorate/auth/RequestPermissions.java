@@ -123,10 +123,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether the user may write at least one key. The {@code SkipRevisions} call, which raises a
-     * group's revision, requires that. All keyspaces of group 1 share one revision, including the
-     * default keyspace. So in group 1, a user with a home keyspace (its own default) must also be
-     * allowed to see the cluster's default keyspace.
+     * Whether the user may call {@code SkipRevisions}, which raises a consensus group's revision.
+     * That requires write permission on at least one key. The revision of group 1 is also that of
+     * the cluster's default keyspace. So in that group, a user who is given its own default (home)
+     * keyspace must also be allowed to see the cluster's default keyspace.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -142,9 +142,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether a backup sent this read to find a replica that has all writes of a quorum keyspace,
-     * and the user has the backup permission. Such a read needs no read permission, because a
-     * backup reveals all keys anyway.
+     * Whether this read is a backup's probe, sent by a user with the backup permission. The probe
+     * looks for a replica of a leaderless (quorum) keyspace that has all writes. It needs no read
+     * permission, because a backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);

@@ -4,7 +4,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.GroupId;
 
 /**
- * The keyspace to use for a call whose requests name none, and the group or ring that holds that
+ * The keyspace to use for a call whose requests name none, and the replica group that holds that
  * keyspace.
  */
 public record SelectedKeyspace(int id, String name, GroupId group, boolean isQuorum) {

@@ -33,8 +33,9 @@ import java.util.function.LongSupplier;
  * Signs and verifies the auth tokens that users get at sign-in, with Ed25519, on a worker thread.
  * Each process generates its own signing key and keeps it only in memory, so a stolen disk or
  * backup cannot be used to forge a token. A token holds the cluster's id, the public key, the
- * epoch, the user, the user's generation (a counter that revokes older tokens) and the expiry, and
- * then the signature. Call on the event loop.
+ * cluster's epoch (which each restore or disaster recovery advances), the user, the user's
+ * generation (a counter that revokes older tokens) and the expiry, and then the signature. Call on
+ * the event loop.
  */
 public final class Tokens {
 

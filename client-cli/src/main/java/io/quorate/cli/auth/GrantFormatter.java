@@ -29,7 +29,7 @@ final class GrantFormatter {
         };
     }
 
-    /** Writes a grant as fields of the open object. */
+    /** Writes a grant's fields into the current JSON object. */
     static void fields(Json json, Grant grant) {
         json.field("right", Text.lowerCase(grant.right()));
         if (!grant.right().isOfKeys()) return;

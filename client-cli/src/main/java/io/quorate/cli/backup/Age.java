@@ -92,7 +92,8 @@ final class Age {
             boolean isRead = errors.state() == Future.State.SUCCESS;
             throw new BackupError("AGE", message(code, isRead ? errors.resultNow() : new byte[0]));
         }
-        // age cannot tell truncated input from complete input, so its exit code is not enough.
+        // age cannot tell truncated input from complete input, so exit code 0 does not prove that
+        // it was fed the whole file.
         if (input.state() != Future.State.SUCCESS)
             throw new IOException("age did not get the whole file");
     }

@@ -34,9 +34,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Writes a backup. It first snapshots all consensus groups, so that no cross-group transaction is
- * only partly included. Then it writes the snapshots one by one. Each quorum keyspace is
- * snapshotted just before it is written.
+ * Writes a backup. It snapshots all consensus groups before it writes any of them, so that no
+ * cross-group transaction is only partly included. Each quorum (leaderless) keyspace is snapshotted
+ * later, just before it is written.
  */
 final class Backup {
 
@@ -58,8 +58,8 @@ final class Backup {
 
     /**
      * How long cross-group transactions may be paused, for each successive attempt to snapshot all
-     * groups. The pause must last while a member flushes its store for the snapshot. It may end
-     * while the member hashes the snapshot's files.
+     * groups. The pause must last until each member has flushed its store for the snapshot. It need
+     * not cover the hashing of the snapshot's files.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -309,7 +309,7 @@ final class Backup {
 
     /**
      * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
-     * an election, unless such a wait has already failed for an earlier group of this backup.
+     * an election. Skips that wait if it has already failed for an earlier group of this backup.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

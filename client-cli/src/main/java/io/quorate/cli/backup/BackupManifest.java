@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  *     the backup began
  * @param firstSequence the sequence number of this history's first backup at the destination, even
  *     if that backup has been deleted since
- * @param revision the revision of group 1 in the backup
+ * @param revision the backup's revision in the first consensus group
  * @param lineage the cluster's histories, oldest first; empty before cluster version 10
  * @param revisions the revisions of the other groups in the backup, by group number
  * @param forks the earlier backups of this history that have writes which this one lacks
@@ -43,7 +43,7 @@ record BackupManifest(
 
     /**
      * An inclusive range of sequence numbers: the backups that hold writes which the cluster lost
-     * when its disks were rolled back.
+     * when its disks were reverted to an older state.
      */
     record Fork(long first, long last) {
 
@@ -75,7 +75,7 @@ record BackupManifest(
 
     private static final Pattern FORK = Pattern.compile("fork: (\\d+) (\\d+)\n");
 
-    /** The id of a lineage's current history, as users see it, or {@link #UNKNOWN}. */
+    /** The id of the last history (timeline) in the list, as users see it, or {@link #UNKNOWN}. */
     static String historyOf(List<History> lineage) {
         boolean hasId = !lineage.isEmpty() && lineage.getLast().id() != 0;
         return hasId ? HexFormat.of().toHexDigits(lineage.getLast().id()) : UNKNOWN;

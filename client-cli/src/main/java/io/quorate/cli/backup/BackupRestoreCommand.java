@@ -97,10 +97,10 @@ final class BackupRestoreCommand extends BackupCheckCommand {
     }
 
     /**
-     * The default for {@code --revision-floor}, the highest revision that clients may have seen. An
-     * earlier restore may have begun another history (timeline), whose revisions clients saw. So
-     * this returns the highest revision in the destination's backups of other histories. Empty if
-     * that revision does not exceed those of the backup to restore.
+     * The default for {@code --revision-floor}, the highest revision that clients may have seen.
+     * After an earlier restore, clients may have seen higher revisions on another history
+     * (timeline) than this backup's. So this returns the highest revision in the destination's
+     * backups of other histories; empty if the backup to restore already reaches it.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

@@ -183,8 +183,8 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * The cluster's histories; empty if the request fails. The error is ignored because the
-     * snapshot that follows will fail with a more precise one.
+     * The cluster's current and earlier histories (timelines); empty if the request fails. The
+     * error is ignored because the snapshot that follows will fail with a more precise one.
      */
     private static List<Lineage.History> historiesIfKnown(KvClient client) {
         try {
@@ -195,11 +195,12 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * Throws if the cluster began a new history (timeline) during the backup. The backup is
-     * accepted if its revision is above the revision at which the current history began. It is also
-     * accepted if the cluster's list of histories still equals {@code before}, the list from before
-     * the backup. That second test is needed because the loss of a consensus group begins a history
-     * without raising the revision, so even a later backup can fail the first test.
+     * Throws if a restore or failover began a new history (timeline) during the backup. A backup
+     * whose revision is above the current history's starting revision is accepted. That test is too
+     * strict alone: the loss of a consensus group begins a history without raising the revision, so
+     * a later backup can still be at the starting revision. A backup is therefore also accepted if
+     * the cluster's list of histories still equals {@code before}, which was read before the
+     * backup.
      */
     private static void requireInCurrentHistory(
             long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {

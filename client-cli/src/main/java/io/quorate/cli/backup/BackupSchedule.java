@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Saves a backup whenever the newest backup of the cluster's current history is {@code interval}
- * old. That age is read from the destination, so restarting this process neither skips nor repeats
- * a backup.
+ * Saves a backup whenever the newest backup of the cluster's current history (timeline) is {@code
+ * interval} old. That age is read from the destination, so restarting this process neither skips
+ * nor repeats a backup.
  */
 record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metrics) {
 

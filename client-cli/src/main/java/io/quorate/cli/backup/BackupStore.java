@@ -66,7 +66,7 @@ final class BackupStore implements AutoCloseable {
             return manifest.map(BackupManifest::sequence).orElse(0L);
         }
 
-        /** The revision of group 1 in the backup; 0 if it has no manifest. */
+        /** The backup's revision in the first consensus group; 0 if it has no manifest. */
         long revision() {
             return manifest.map(BackupManifest::revision).orElse(0L);
         }
@@ -282,8 +282,8 @@ final class BackupStore implements AutoCloseable {
     }
 
     /**
-     * Refuses to delete a backup whose manifest could not be downloaded: its history is unknown, so
-     * it might be the newest backup of a running cluster.
+     * Refuses to delete a backup whose manifest could not be downloaded: only the manifest says
+     * where a backup comes from, so this one might be the newest backup of a running cluster.
      */
     private void requireReadableManifest(Entry entry) throws IOException {
         IOException failed = unreadable.get(entry.name());

@@ -64,7 +64,7 @@ final class GroupSnapshots implements AutoCloseable {
         return Optional.ofNullable(held.remove(group));
     }
 
-    /** The snapshot of group 1, which lists the other groups. */
+    /** The snapshot of the first consensus group, whose data includes the list of other groups. */
     BackupPart first() {
         return held.get(Groups.FIRST).part();
     }
@@ -89,8 +89,8 @@ final class GroupSnapshots implements AutoCloseable {
 
     /**
      * The pairs of groups whose snapshots disagree about the transactions that span both groups.
-     * Deleted groups are ignored. A group that is newer than group 1's snapshot is not in the
-     * backup, so it counts as having no transactions.
+     * Deleted groups are ignored. The backup covers only the groups listed in the first group's
+     * snapshot, so a group created after that snapshot counts as having no transactions.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

@@ -38,8 +38,9 @@ final class NewestBackup {
     private static boolean precedes(Entry backup, Entry last, List<Entry> all) {
         BackupManifest newest = last.manifest().orElseThrow();
         if (backup.manifest().isEmpty()) {
-            // A backup without a manifest counts as older only if it predates the upgrade to a
-            // release that writes manifests, and only its timestamp can show that.
+            // Only old releases wrote no manifests. So a backup without one counts as older only if
+            // the cluster once ran such a release, and the backup's timestamp is earlier than that
+            // of every backup with a manifest.
             return isUpgraded(newest)
                     && all.stream()
                             .filter(entry -> entry.manifest().isPresent())
@@ -56,12 +57,17 @@ final class NewestBackup {
 
     /**
      * Whether {@code newest} is a later state of the same data as {@code earlier}, so that a
-     * restore should prefer {@code newest}. Each restore or failover begins a new history
-     * (timeline), which continues the old history up to some revision. If {@code earlier} is from
-     * an old history, the result is false in two cases. First, if {@code earlier} was saved after
-     * the first backup of the new history: the old cluster was then still running. Second, if
-     * {@code earlier} has writes that a restore left out. Writes lost in a failover do not matter,
-     * because the same cluster continued.
+     * restore should prefer {@code newest}.
+     *
+     * <p>Each restore or failover begins a new history (timeline), which branches off the old one
+     * at some revision. If {@code earlier} is from such an old history, the result is false when:
+     *
+     * <ul>
+     *   <li>it was saved after the new history's first backup, which shows that the old cluster
+     *       kept running; or
+     *   <li>it has writes that a restore left out. Writes lost in a failover do not count, because
+     *       the same cluster continued.
+     * </ul>
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
         OptionalInt at = earlier.positionIn(newest.lineage());
@@ -74,8 +80,8 @@ final class NewestBackup {
     }
 
     /**
-     * Whether {@code newest} descends from a backup whose history has no id. Only the cluster ids
-     * and the revisions can decide that.
+     * Whether {@code newest} is a later state of the same data as {@code earlier}, whose history
+     * (timeline) has no id. Only the cluster ids and the revisions can decide that.
      */
     private static boolean precedesWithoutId(BackupManifest earlier, BackupManifest newest) {
         List<History> lineage = newest.lineage();

@@ -67,8 +67,9 @@ final class Retention {
     }
 
     /**
-     * Whether an entry belongs to the cluster's current history. One with a higher revision than
-     * the cluster does not: it predates a rollback of the cluster's disks.
+     * Whether a backup belongs to the cluster's current history (timeline). A backup with a higher
+     * revision than the cluster's does not: the cluster's disks must have been reverted to an older
+     * state since it was saved.
      */
     private boolean isCurrent(Entry entry) {
         return hasId()
@@ -79,11 +80,16 @@ final class Retention {
 
     /**
      * Whether a backup is from before a failover of this cluster, and so counts as the cluster's
-     * own and may expire. A failover (a promotion, a recovery, or the loss of a group or of
-     * replicas) begins a new history (timeline). All histories after the backup's history must have
-     * begun that way. False for the last backup of an old history, because it may hold writes that
-     * the failover lost. Also false if backups of the old history continued after those of the
-     * current history began: the old history then runs on as a separate cluster.
+     * own and may expire. A failover (a standby's promotion, a recovery, or the loss of a group or
+     * of replicas) begins a new history (timeline). For a backup of an old history, all of these
+     * must hold:
+     *
+     * <ul>
+     *   <li>Every later history began with a failover.
+     *   <li>The backup is not its history's last one, which may hold writes that the failover lost.
+     *   <li>The old history has no backup newer than the current history's first. Such a backup
+     *       shows that the old history still runs, as a separate cluster.
+     * </ul>
      */
     private boolean isBeforeFailover(Entry entry) {
         List<History> lineage = cluster.histories();
@@ -135,8 +141,9 @@ final class Retention {
 
     /**
      * The earlier backups of this history that have writes which the next backup lacks, because the
-     * cluster's disks were rolled back. Each manifest copies this list forward, since comparing
-     * revisions reveals a rollback only until the cluster's revisions have caught up again.
+     * cluster's disks were rolled back. Such a backup is recognized by a revision above the
+     * cluster's, but only until the cluster catches up. So each manifest also copies this list from
+     * the earlier manifests.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =

@@ -26,10 +26,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the replica from which to back up a quorum keyspace. First reads all keys in one client
- * session, from enough replicas to overlap every write quorum. The session token then covers all
- * acknowledged writes. So a replica that can serve a read with that token on its own has every
- * acknowledged write.
+ * Chooses the replica from which to back up a quorum (leaderless) keyspace. First reads all keys in
+ * one client session, from enough replicas to overlap every write quorum. The session's token,
+ * which records the writes that it has seen, then covers all acknowledged writes. A replica serves
+ * a read with that token on its own only if it has all those writes, so such a replica is chosen.
  */
 final class RingBackup {
 

@@ -33,8 +33,8 @@ public record StoredBackups(List<Summary> all, Optional<Summary> newest) {
     /**
      * The cluster that a backup was taken from.
      *
-     * @param lineage oldest first, so the last is the backup's history; empty before cluster
-     *     version 10
+     * @param lineage the cluster's histories (a restore or failover begins a new one), oldest
+     *     first, so the last is the backup's; empty before cluster version 10
      * @param revisions the revision of each group in the backup, by the group's number
      */
     public record Source(

@@ -23,7 +23,7 @@ import java.util.concurrent.FutureTask;
  * The result of {@code kvd check-backup}, which restores a backup into a temporary directory. Only
  * kvd can read the store's files. The server's {@code BackupChecker} describes the report.
  *
- * @param revision the revision of group 1 in the backup
+ * @param revision the backup's revision in the first consensus group
  * @param members empty if the backup does not name them all with their addresses
  */
 record TrialRestore(

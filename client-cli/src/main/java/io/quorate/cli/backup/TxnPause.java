@@ -78,7 +78,7 @@ final class TxnPause implements AutoCloseable {
         return open;
     }
 
-    /** Resumes transactions in all groups, since even a failed pause may have taken effect. */
+    /** Resumes transactions in all groups: even a pause request that failed may have worked. */
     @Override
     public void close() {
         paused.addAll(groups);

@@ -6,7 +6,10 @@ import io.quorate.client.Partitioning;
 import java.util.Optional;
 import java.util.Set;
 
-/** A subcommand that acts on the {@code --keyspace} keyspace, or on the group that hosts it. */
+/**
+ * A subcommand that acts on the keyspace named by {@code --keyspace}, or on the consensus group
+ * that hosts that keyspace.
+ */
 public abstract class KeyspaceScopedCommand extends Subcommand {
 
     @Override
@@ -28,7 +31,10 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
         return keyspace.isEmpty() ? Optional.empty() : client.keyspaces().partitioning(keyspace);
     }
 
-    /** A client for the group of {@code --keyspace}, if given. Fails if the keyspace is unknown. */
+    /**
+     * A client for the consensus group that hosts the {@code --keyspace} keyspace. Fails if that
+     * keyspace is unknown. Returns {@code client} if the option is not on the command line.
+     */
     public final KvClient inGroup(KvClient client) {
         return namesKeyspace() ? client.inGroup(client.groups().of(globals().keyspace())) : client;
     }

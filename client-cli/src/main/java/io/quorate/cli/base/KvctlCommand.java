@@ -83,7 +83,7 @@ public abstract class KvctlCommand implements Callable<Integer> {
         streams().error(spec.qualifiedName() + ": " + text);
     }
 
-    /** Prints a warning on standard error, as a note or as JSON. The text has no full stop. */
+    /** Prints a warning on standard error, as text or as JSON. Pass it without a full stop. */
     public final void printWarning(String text) {
         if (wantsJson()) streams().error(Json.of(json -> json.field("warning", text)));
         else printNote(text + ".");

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 import java.util.Optional;
 
-/** The options of reads in a quorum keyspace. */
+/** The command-line options for reads in a quorum (Dynamo-style) keyspace. */
 public final class ReadQuorumOptions {
 
     enum Repair {

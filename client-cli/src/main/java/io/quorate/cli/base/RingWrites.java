@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Replaces or deletes many keys of a quorum keyspace, which has no transactions. So each key needs
- * separate calls. Many keys are processed concurrently.
+ * Replaces or deletes many keys of a quorum (Dynamo-style) keyspace. Such a keyspace has no
+ * transactions, so each key needs separate calls. Many keys are processed concurrently.
  */
 public final class RingWrites {
 
@@ -63,7 +63,10 @@ public final class RingWrites {
         this.type = ring.conflict();
     }
 
-    /** Whether a key in this quorum keyspace can have several values: siblings or set elements. */
+    /**
+     * Whether a key in this Dynamo-style keyspace can have several values: concurrent values
+     * (siblings) or the elements of a set.
+     */
     public static boolean takesSeveralValues(Ring ring) {
         return ring.conflict() == QuorumSettings.Conflict.SIBLINGS
                 || ring.conflict() == QuorumSettings.Conflict.SET;
@@ -90,7 +93,7 @@ public final class RingWrites {
 
     /**
      * Sets each key to exactly the given values. A key may have several values only in a keyspace
-     * of siblings or of sets. A counter's value must be a number.
+     * that keeps concurrent values (siblings) or sets. A counter's value must be a number.
      *
      * @throws KvException on failure; some or all of the keys may still have been stored
      */
@@ -140,8 +143,9 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. If it fails with OVERLOADED while a concurrent call succeeds, retries it. The
-     * calls share the user's rate limit, so the successful call may have used up the allowance.
+     * Makes a call, and retries it if it fails with OVERLOADED while a concurrent call succeeds.
+     * All calls share the user's rate limit, so the failed call may merely have lost the race for
+     * the remaining allowance.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {
@@ -200,8 +204,9 @@ public final class RingWrites {
     }
 
     /**
-     * Sets a counter by adding the difference from its current sum. Reads all replicas, because an
-     * increment from an interrupted earlier run may have reached only one of them.
+     * Sets a counter to {@code wanted} by incrementing it by the difference from its current value.
+     * Reads that value from all replicas, because an interrupted earlier run of the command may
+     * have left an increment on only one replica.
      */
     private void replaceCounter(Bytes key, long wanted) {
         BigInteger now =

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 
 /**
  * The options that all commands inherit. A command rejects any of these options that it does not
- * use. For example, if 'delete --revision 2 k' ignored the revision, it would delete the current
- * value.
+ * use, because ignoring one can do harm. For example, 'delete --revision 2 k' would delete the
+ * current value, which the user did not mean.
  *
  * <p>Some unused options are still accepted, because scripts set them for all commands and ignoring
  * them is harmless. These are: values from environment variables, options that precede 'shell' on
@@ -24,7 +24,8 @@ import java.util.TreeSet;
  * {@code -o} that precedes the command's name.
  */
 public enum SharedOption {
-    // The order matters: the constants from ENDPOINTS to OUTPUT apply to every request.
+    // The order matters: ofRequests() takes the range from ENDPOINTS to OUTPUT as the options that
+    // apply to every request.
     ENDPOINTS,
     CONTEXT,
     TLS_DIR,

@@ -34,7 +34,10 @@ public abstract class Subcommand extends KvctlCommand {
         return SharedOption.ofRequests();
     }
 
-    /** The client's transport. NIO starts fastest, which matters most for a single call. */
+    /**
+     * The client's network transport. The default is Java NIO because it starts fastest, and
+     * startup time matters most to a command that makes a single call.
+     */
     protected Transport transport() {
         return Transport.NIO;
     }
@@ -43,7 +46,7 @@ public abstract class Subcommand extends KvctlCommand {
         return Batching.BY_LOAD;
     }
 
-    /** The command's quorum options, such as R and W, for a quorum keyspace. */
+    /** The read and write quorums (R and W) and related options, for a Dynamo-style keyspace. */
     protected QuorumOptions quorum() {
         return QuorumOptions.DEFAULT;
     }
@@ -110,12 +113,12 @@ public abstract class Subcommand extends KvctlCommand {
         }
     }
 
-    /** Prints an error that kvctl itself detected, and tells the user that nothing was changed. */
+    /** Prints an error that kvctl itself detected. In JSON, the outcome is NOT_DONE. */
     public final void printError(String reason, String why) {
         printError(reason, Outcome.NOT_DONE, why);
     }
 
-    /** Prints why a command was refused and changed nothing. Returns the exit code for that. */
+    /** Prints why a command was refused, and returns the exit code for a refusal. */
     public final int refuse(String reason, String why) {
         printError(reason, why);
         return ExitCode.NOT_FOUND_OR_REFUSED;

@@ -114,8 +114,9 @@ public final class WriteBatcher {
             List<TxnResult.Each> results = result.results();
             for (int i = 0; i < results.size(); i++) writes.get(i).onResult.accept(results.get(i));
         } catch (KvException why) {
-            // Split a batch that is too large. The client cannot prevent that: the limit also
-            // counts the values that the batch replaces, and only the cluster knows their size.
+            // If the cluster rejects the batch as too large, send it in halves. The client cannot
+            // check the size in advance: the limit also counts the old values that the batch
+            // overwrites, and only the cluster knows their size.
             if (why.reason() != Reason.TOO_LARGE || writes.size() == 1) throw why;
             send(writes.subList(0, writes.size() / 2));
             send(writes.subList(writes.size() / 2, writes.size()));

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The options of writes in a quorum keyspace. */
+/** The command-line options for writes in a quorum (Dynamo-style) keyspace. */
 public final class WriteQuorumOptions {
 
     @Option(

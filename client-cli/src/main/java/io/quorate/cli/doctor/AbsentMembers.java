@@ -95,9 +95,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Advises starting all nodes if more endpoints fail to answer than the known absent nodes can
-     * explain. An unexplained endpoint may be a recently added member that the surviving members
-     * never heard of, and its disk may have writes that they lack.
+     * Advises starting all nodes if there are more unresponsive endpoints than known absent nodes.
+     * An extra endpoint may be a recently added member that the surviving members never heard of,
+     * and its disk may have writes that they lack.
      */
     static Optional<Step> startUnknownNodes(ClusterView cluster) {
         Facts facts = cluster.facts;
@@ -114,9 +114,10 @@ final class AbsentMembers {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // An operator who names one member by its advertised address names the others so too. Then
-        // a member with a known address explains only that address. Otherwise the endpoints may be
-        // other names of the members, and only their number can be compared.
+        // If any endpoint is a member's advertised address, assume that the operator used
+        // advertised addresses throughout, and match the silent endpoints to members by address.
+        // Otherwise the endpoints may be aliases, so only compare the number of silent endpoints
+        // with the number of absent members.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -208,8 +209,9 @@ final class AbsentMembers {
 
     /**
      * The machines that the operator should check to find out why member {@code id} does not
-     * answer. These are the member's own machine and, if its store of group 1 is damaged, the
-     * machines of the running members, which must repair that store before the member can answer.
+     * answer. These are the member's own machine and, if its store of the cluster metadata (group
+     * 1) is damaged, the machines of the running members, which must repair that store before the
+     * member can answer.
      */
     private static List<String> toCheck(ClusterView cluster, String id) {
         boolean waitsForRepair =

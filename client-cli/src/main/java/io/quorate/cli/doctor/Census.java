@@ -227,9 +227,9 @@ final class Census {
     }
 
     /**
-     * Whether an inspected data directory is so damaged that its node can never serve again. A
-     * damaged store of group 1 counts only if no node has answered, because another member could
-     * repair that store.
+     * Whether an inspected data directory is so damaged that its node can never serve again. Damage
+     * to its store of the cluster metadata (group 1) counts only if no node has answered, because a
+     * running member could repair that store.
      */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)

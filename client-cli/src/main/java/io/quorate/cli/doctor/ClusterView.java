@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The doctor's model of the cluster, built from the collected facts: its nodes, consensus groups
- * and rings (quorum keyspaces).
+ * and rings (leaderless, Dynamo-style keyspaces).
  */
 final class ClusterView {
 
@@ -117,9 +117,10 @@ final class ClusterView {
     }
 
     /**
-     * Whether a node has answered and still takes part in replication. A removed node counts too,
-     * because it may still vote and transfer its data, unless it is fenced (serves only eventual
-     * reads) or has missed a cluster recovery or promotion, and so is in another epoch.
+     * Whether a node has answered and still takes part in replication. A removed node usually
+     * counts too, because it may still vote and transfer its data. It does not count if it is
+     * fenced (serves only eventually consistent reads), or has missed a disaster recovery or a
+     * standby site's promotion.
      */
     boolean takesPart(Node node) {
         return node.isUp()
@@ -151,15 +152,15 @@ final class ClusterView {
         return !groups(group -> !group.location.getLost() && group.hasNoCopy()).isEmpty();
     }
 
-    /** Whether group 1 is changing its members. */
+    /** Whether a change of the cluster's membership is in progress. */
     boolean isChanging() {
         return nodes().stream()
                 .anyMatch(node -> node.listing().getStanding() != node.listing().getNext());
     }
 
     /**
-     * Whether the best-informed node has any entry in its log of group 1. A node with an empty log
-     * knows only the initial membership.
+     * Whether the best-informed node has any entry in the log of the cluster's metadata group
+     * (group 1). A node with an empty log knows only the initial membership.
      */
     boolean hasLog() {
         return !groups.isEmpty() && census.reference().getGroups(0).getLastIndex() > 0;
@@ -200,7 +201,9 @@ final class ClusterView {
         return site.equals(DEFAULT_SITE) ? List.of() : List.of("--site", site);
     }
 
-    /** The names of the keyspaces in some groups and rings, ascending. */
+    /**
+     * The sorted names of the keyspaces in some consensus groups and rings (leaderless keyspaces).
+     */
     static List<String> keyspaces(Collection<GroupState> groups, Collection<RingState> rings) {
         return Stream.concat(
                         groups.stream().flatMap(group -> group.keyspaces.stream()),

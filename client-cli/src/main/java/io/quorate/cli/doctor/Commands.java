@@ -61,8 +61,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The command that exports a quorum keyspace through the given nodes, with a read quorum of
-     * {@code replicas}.
+     * The command that exports a leaderless (quorum) keyspace through the given nodes, with a read
+     * quorum of {@code replicas}.
      */
     Action export(RingState ring, List<Node> through, int replicas) {
         List<String> words =
@@ -72,8 +72,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The command that exports the keys of a leaderless group from its replica on {@code source},
-     * with stale reads.
+     * The command that exports the keys of a consensus group that has lost its leader, by stale
+     * reads of its replica on {@code source}.
      */
     Action export(GroupState group, Node source) {
         String name = group.location.getKeyspace();
@@ -132,8 +132,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * A stop action for each of the nodes that may be running, that is, unless it is gone or too
-     * damaged to start.
+     * A stop action for each of these nodes, except those that cannot be running because they are
+     * gone or too damaged to start.
      */
     static List<Action> stop(Collection<Node> nodes) {
         return nodes.stream()

@@ -176,9 +176,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * While the replicas of group 1 have diverged, replaces the steps for a lost keyspace with the
-     * steps that end the divergence. Recovering a keyspace needs a write to group 1, which accepts
-     * no writes until then.
+     * If the replicas of the cluster's metadata group (group 1) have diverged, replaces the steps
+     * for a lost keyspace with the steps that end the divergence. Recovering a keyspace needs a
+     * write to the metadata group, which accepts no writes while its replicas differ.
      */
     private static Finding afterDivision(ClusterView cluster, Finding finding) {
         boolean isLost =

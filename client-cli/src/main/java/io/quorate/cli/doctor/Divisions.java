@@ -104,9 +104,9 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .mapToLong(GroupReplicaFacts::getLastTerm)
                         .max()
                         .orElseThrow();
-        // A replica that has no entry of the latest term will not catch up by itself if it is
-        // waiting for a snapshot: none is sent until the operator has chosen which of the diverged
-        // states to keep. So do not count on such a replica to change.
+        // Require an entry of the latest term. A replica without one may be waiting for a snapshot,
+        // and then cannot catch up: no snapshot is sent until the operator has chosen which of the
+        // diverged states to keep.
         return ids.stream()
                 .map(group.replicas()::get)
                 .allMatch(

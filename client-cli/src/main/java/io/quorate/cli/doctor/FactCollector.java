@@ -214,9 +214,10 @@ final class FactCollector {
 
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
-     * A node that has missed a cluster recovery (it is in an earlier epoch) rejects even a valid
-     * auth token. So a rejection of the credentials is ignored if some member has accepted them,
-     * unless that member's data directory is new and the other members have not confirmed it yet.
+     * A rejection of the credentials is ignored if another member has accepted them, because a node
+     * that has missed a disaster recovery rejects even a valid auth token. Acceptance by a member
+     * with a new data directory does not count until the other members have confirmed that
+     * directory.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds the keyspaces outside group 1 that have no complete, undamaged replica left. */
+/**
+ * Finds the keyspaces that have no complete, undamaged replica left, except those stored in the
+ * cluster's metadata group (group 1).
+ */
 final class LostData {
 
     private LostData() {}
@@ -121,7 +124,7 @@ final class LostData {
 
     /**
      * The step that recreates lost groups, and refills them with keys exported from removed nodes.
-     * A removed node still serves the eventual reads that the export needs.
+     * A removed node still serves the eventually consistent reads that the export needs.
      */
     private static Step copyFromFormerHolders(ClusterView cluster, List<GroupState> groups) {
         var commands = new Commands(cluster);
@@ -204,11 +207,11 @@ final class LostData {
     }
 
     /**
-     * The step that recovers a quorum keyspace. It first stops each node that is giving up its
-     * replica but was excluded by a cluster recovery. Such a node never transfers its keys, yet the
-     * keyspace waits for those keys as long as the node runs. If the node can still serve an
-     * export, the step exports its keys before stopping it, and imports them once the keyspace is
-     * recovered.
+     * The step that recovers a leaderless (quorum) keyspace. The keyspace may be waiting for keys
+     * from a departing replica whose node was excluded by a cluster recovery. Such a node never
+     * sends its keys, and the wait lasts as long as the node runs, so the step stops it first. If
+     * the node can still serve an export, the step exports the keys before stopping it, and imports
+     * them once the keyspace is recovered.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -18,7 +18,7 @@ final class LostMajority {
 
     /**
      * The first cluster version in which a recovery from a lost majority keeps uncommitted log
-     * entries, and also works in clusters that do not use placement.
+     * entries, and also works in clusters that do not use automatic replica placement.
      */
     static final int VERSION_WITH_SAFE_RECOVERY = 10;
 
@@ -77,9 +77,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member runs with {@code --scrub-rate 0} (no background scan for damage) and has hit
-     * damaged data anyway. The doctor's recovery steps restart each damaged member with that flag,
-     * so they may then fail too.
+     * Whether a member has hit damaged data although it runs with {@code --scrub-rate 0} (no
+     * background scan for damage). The doctor's recovery steps rely on that flag to keep a damaged
+     * member running, so they may fail on such a member.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -152,7 +152,7 @@ final class LostMajority {
     /**
      * Whether a group has a damaged replica that its other replicas will repair. A repair needs a
      * leader in the group. A group that has enough voters but no leader yet also counts, as long as
-     * group 1 has its majority.
+     * the cluster's metadata group (group 1) has its majority.
      */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())
@@ -194,8 +194,8 @@ final class LostMajority {
 
     /**
      * Whether {@code node} is the only running member, and has a corrupt replica of a group other
-     * than group 1. Even after a restart it may be unable to take part in an online recovery, so
-     * the advice is to start it with {@code kvd --sole-survivor}.
+     * than the metadata group (group 1). Even after a restart it may be unable to take part in an
+     * online recovery, so the advice is to start it with {@code kvd --sole-survivor}.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
@@ -226,8 +226,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code kvd --sole-survivor} would accept this node. In a cluster with placed
-     * replicas, kvd accepts only a node that is too damaged to join an online recovery.
+     * Whether this node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
+     * In a cluster that places replicas on chosen members, kvd allows that only for a node that is
+     * too damaged to join an online recovery.
      */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))

@@ -90,7 +90,10 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
                 .findAny();
     }
 
-    /** The latest epoch that a node has reached, in its state or in its log. */
+    /**
+     * The latest epoch that a node has reached, in its state or in its log. Each restore, disaster
+     * recovery or standby promotion of the cluster begins a new epoch.
+     */
     static long epochOf(MemberFacts facts) {
         long logged = facts.getGroupsCount() == 0 ? 0 : facts.getGroups(0).getEpoch();
         return Math.max(logged, facts.getStatus().getHeader().getEpoch());

@@ -26,7 +26,7 @@ final class PartialFacts {
 
     /**
      * Builds facts from the status response of a member of an older release. They describe only its
-     * replica of group 1.
+     * replica of the cluster's metadata group (group 1).
      */
     static MemberFacts ofStatus(StatusResponse status) {
         var facts = MemberFacts.newBuilder().setStatus(status);

@@ -14,9 +14,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     Step step() {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
-        // A recovery may leave quorum keyspaces empty, so add advice on refilling them from a
-        // backup. Omit that advice after 'kvd --sole-survivor': an emptied keyspace then needs
-        // 'keyspace recover' first, and the later step for that command includes the advice.
+        // A recovery may leave leaderless (quorum) keyspaces empty, so add advice on refilling them
+        // from a backup. Omit that advice after 'kvd --sole-survivor': an emptied keyspace then
+        // needs 'keyspace recover' first, and the later step for that command includes the advice.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -138,9 +138,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
 
     /**
      * The ids to list as lost in the recovery command: normally those of {@code stopped}. If {@code
-     * stopped} is empty, lists the nodes that were removed from the cluster but are still voters of
-     * a group that lacks a majority. After an earlier recovery it lists none of those, because a
-     * command that names the members removed by that recovery would be taken for a retry of it.
+     * stopped} is empty, returns the removed nodes that are still voters of a group that lacks a
+     * majority. That fallback is skipped if the cluster has been recovered before: a command that
+     * names the nodes removed by the earlier recovery would be mistaken for a retry of that
+     * recovery.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

@@ -46,14 +46,18 @@ final class Repairs {
         return repairs.findings;
     }
 
-    /** The placement status of a group or quorum keyspace, as the leader of group 1 reports it. */
+    /**
+     * The status of replica placement for a consensus group or leaderless keyspace, as reported by
+     * the leader of the cluster's metadata group (group 1).
+     */
     static Optional<PlacedGroup> placed(ClusterView cluster, int group) {
         return allPlaced(cluster).filter(placedGroup -> placedGroup.getNumber() == group).findAny();
     }
 
     /**
-     * Whether the leader of group 1 would refuse to move a replica to {@code node}, because it
-     * still believes that the node is down or has a full disk.
+     * Whether the leader of the metadata group (group 1), which plans replica moves, would refuse
+     * to move a replica to {@code node}, because it still believes that the node is down or has a
+     * full disk.
      */
     static boolean leaderRefusesAsTarget(ClusterView cluster, Node node) {
         return placementAtLeader(cluster).stream()

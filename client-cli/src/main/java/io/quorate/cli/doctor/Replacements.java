@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the members to replace, one at a time, or to add, while group 1 has a majority. */
+/**
+ * Finds the members that the operator should replace (one at a time) or add. Applies only while the
+ * cluster's metadata group (group 1) has a majority.
+ */
 final class Replacements {
 
     /** The fewest voters with which a group keeps its majority after losing one voter. */
@@ -94,9 +97,9 @@ final class Replacements {
     }
 
     /**
-     * Whether a member has frozen its logs to prepare for a standby promotion, although group 1 has
-     * a majority and so no promotion is needed. The member waits for that promotion forever, so it
-     * must be replaced.
+     * Whether a member has frozen its logs to prepare for the promotion of a standby site, although
+     * the cluster still has a majority and needs no promotion. The member would wait for that
+     * promotion forever, so it must be replaced.
      */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
@@ -121,8 +124,9 @@ final class Replacements {
                         ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
             // The leader refuses a membership change that may lose writes, unless --force is given.
-            // Its check includes the replicas that the keyspace is already missing, so add --force
-            // if at least W (the write quorum) are missing.
+            // Writes may be lost once W (the write quorum) replicas are missing, and the leader
+            // also counts replicas that were missing before the change. So add --force if W or more
+            // are missing.
             forces |=
                     ring.w() > 1
                             && ring.location().getCopies() - ring.complete().size() >= ring.w();
@@ -189,7 +193,7 @@ final class Replacements {
                                 old.listing().getZone())));
     }
 
-    /** Whether a disaster has made the cluster smaller, rather than an operator's choice. */
+    /** Whether the cluster has lost members to a disaster, rather than being shrunk on purpose. */
     private static boolean hasLostMembers(ClusterView cluster) {
         List<String> removed = cluster.status.getRemovedIdsList();
         return (cluster.hasRecovered()

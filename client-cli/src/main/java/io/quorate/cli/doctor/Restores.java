@@ -23,10 +23,10 @@ final class Restores {
     private Restores() {}
 
     /**
-     * Chooses the backup to restore: the latest one from this cluster's current history, or from an
-     * earlier history that the current one descends from. A history is a timeline, which a restore
-     * or a loss of data ends. If no node has a log to identify the cluster by, chooses the newest
-     * backup.
+     * Chooses the backup to restore: the latest one from this cluster's current timeline (called a
+     * history), or from an ancestor of that timeline. Each restore or loss of data starts a new
+     * timeline. If no node has a log that identifies the cluster, chooses the newest backup of any
+     * cluster.
      */
     static Optional<StoredBackups.Summary> choose(ClusterView cluster) {
         if (cluster.facts.backups().isEmpty()) return Optional.empty();
@@ -36,8 +36,8 @@ final class Restores {
         long own = cluster.status.getHeader().getClusterId();
         // If the cluster's history (timeline) ids are unknown, as with 'kvd --inspect' reports,
         // match the backup by cluster id. That is weak evidence, because a wiped and recreated
-        // cluster has the same id. So also reject a backup that has history ids if this cluster's
-        // version is too old to have written any.
+        // cluster has the same id. As a second check: if this cluster's version predates history
+        // ids, a backup that has them must be from another cluster.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -61,7 +61,7 @@ final class Restores {
                 .reduce((_, later) -> later);
     }
 
-    /** The id of a backup's history; 0 if it has none. */
+    /** The id of the cluster timeline (history) in which a backup was taken; 0 if it has none. */
     private static long historyOf(StoredBackups.Source backup) {
         return backup.lineage().isEmpty() ? 0 : backup.lineage().getLast().id();
     }
@@ -123,7 +123,8 @@ final class Restores {
                         .values()
                         .stream()
                         .collect(Collectors.summarizingLong(Long::longValue));
-        // Replicas of quorum keyspaces have no revision to compare.
+        // The backup cannot be shown to be ahead if a node holds a leaderless (quorum) keyspace,
+        // because such a keyspace has no revision to compare.
         return leads.getMin() >= 0
                 && leads.getMax() > 0
                 && holders.stream().allMatch(node -> node.facts().getRingsCount() == 0);
@@ -176,8 +177,8 @@ final class Restores {
     }
 
     /**
-     * If a step empties quorum keyspaces, appends to its summary how to copy their keys back from a
-     * backup.
+     * If a step empties leaderless (quorum) keyspaces, appends to its summary how to copy their
+     * keys back from a backup.
      */
     static Step withRingsFromBackup(ClusterView cluster, Step step) {
         Optional<StoredBackups.Summary> backup = choose(cluster);
@@ -192,8 +193,8 @@ final class Restores {
     }
 
     /**
-     * The quorum keyspaces that a recovery or a promotion may have emptied: they have no keys, but
-     * are in the chosen backup, which predates that event.
+     * The leaderless (quorum) keyspaces that a recovery or a promotion may have emptied: they have
+     * no keys, but are in the chosen backup, which predates that event.
      */
     static List<RingState> emptiedRings(ClusterView cluster) {
         List<Long> histories = cluster.census.reference().getHistoriesList();
@@ -351,9 +352,9 @@ final class Restores {
 
     /**
      * The keyspaces in which restoring {@code groups} may leave cross-group transactions partly
-     * applied. Each restore, recovery or promotion of the cluster begins a new epoch, in which the
-     * groups forget which other groups they shared transactions with. So after epoch 0, this
-     * returns every consensus keyspace.
+     * applied. Each restore, recovery or promotion of the cluster begins a new epoch, and erases
+     * the record of which groups shared transactions. So if the cluster has been through any of
+     * those, this returns the keyspaces of all consensus groups.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One quorum keyspace, as its replicas describe it. */
+/** One quorum keyspace (leaderless, Dynamo-style), as its replicas describe it. */
 record RingState(ClusterView cluster, LocationFacts location) {
 
     String keyspace() {
@@ -82,8 +82,8 @@ record RingState(ClusterView cluster, LocationFacts location) {
 
     /**
      * Whether the only complete copy of the keys may be on an unavailable replica that is leaving
-     * the ring. True if {@link #complete} is empty, and some leaving replica does not answer or has
-     * stopped taking part in replication.
+     * the keyspace's replica set. True if {@link #complete} is empty, and some leaving replica does
+     * not answer or has stopped taking part in replication.
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()
@@ -92,8 +92,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the keyspace can be exported from this node alone. The node's replica of group 1 must
-     * not be corrupt either, because the client looks the keyspace up there.
+     * Whether the keyspace can be exported from this node alone. The node's replica of the cluster
+     * metadata (group 1) must not be corrupt either, because the client looks the keyspace up
+     * there.
      */
     boolean canBeExportedFrom(Node node) {
         return node.ringReplica(location.getGroup())

@@ -82,14 +82,17 @@ final class Survivors {
         return losses;
     }
 
-    /** The quorum keyspaces that this choice empties, but whose keys can be exported beforehand. */
+    /**
+     * The leaderless (quorum) keyspaces that this choice of survivors empties, but whose keys can
+     * be exported beforehand.
+     */
     List<RingState> rescuedRings() {
         return rescuedRings;
     }
 
     /**
-     * The groups that this choice empties, each with the member from which its keys can be exported
-     * beforehand.
+     * The groups that this choice of survivors empties, each with the member from which its keys
+     * can be exported beforehand.
      */
     SequencedMap<GroupState, Node> rescuedGroups() {
         return rescuedGroups;
@@ -255,8 +258,9 @@ final class Survivors {
     private void lose(GroupState group, Loss.Extent extent, long changes) {
         cut.add(group);
         losses.addAll(group.losses(extent, changes));
-        // If no survivor has a complete log of group 1, any keyspace may be affected: the missing
-        // entries may have created keyspaces, however long ago.
+        // Group 1 stores the list of keyspaces. If no survivor has its complete log, report a
+        // possible loss in every keyspace: the missing entries, however old, may have created
+        // keyspaces that the survivors do not know.
         if (group.isFirst() && kept.stream().noneMatch(node -> keepsLogOf(group, node.id())))
             losses.add(Loss.IN_EVERY_KEYSPACE);
     }

@@ -45,7 +45,7 @@ import java.util.List;
         })
 public final class GroupCommand extends CommandGroup {
 
-    /** The maximum number of replicas of a placed group (a group on only some of the members). */
+    /** The most replicas that a consensus group can have if it runs on only some of the members. */
     public static final int COPIES_MAX = 7;
 
     /** A command whose first argument names a group. */

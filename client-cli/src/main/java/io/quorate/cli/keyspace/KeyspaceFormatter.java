@@ -48,7 +48,10 @@ final class KeyspaceFormatter {
         return max == 0 ? held + unit : held + " of " + max + unit;
     }
 
-    /** Prints one keyspace. Warns if the node that counted its keys and bytes is not a replica. */
+    /**
+     * Prints one keyspace. Warns if its key and byte counts come from a node that holds no replica
+     * of it.
+     */
     static void print(Subcommand command, KeyspaceResult result) throws IOException {
         command.print(describe(result.keyspace()), json -> fields(json, result));
         String node = result.header().node();

@@ -61,8 +61,8 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
     }
 
     /**
-     * Waits until the recreated groups answer. Right after the recovery, a member may still report
-     * them as lost.
+     * Waits until the lost consensus groups, which the recovery has recreated, answer. Right after
+     * the recovery, a member may still report them as lost.
      */
     private void awaitService(KvClient client, List<Integer> groups) {
         long deadline = System.nanoTime() + globals().timeout().toNanos();

@@ -190,8 +190,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
-        // A user owns one keyspace, the "home". If the --owner user already has another home,
-        // refuse the restore, unless the file being restored was saved from that home.
+        // A user owns at most one keyspace, its "home". Refuse the restore if the --owner user
+        // already owns a different keyspace, unless the file is a saved copy of that one.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());

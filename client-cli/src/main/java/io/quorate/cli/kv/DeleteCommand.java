@@ -113,9 +113,9 @@ public final class DeleteCommand extends WriteCommand {
             throw usageError(
                     "--atomic needs keys with one partition key:"
                             + " a delete across partitions is done in one after the other");
-        // Delete partition by partition, except with --fence. A fenced delete is sent below as one
-        // request, which the cluster rejects before it deletes anything if the range spans
-        // partitions.
+        // Delete partition by partition, unless --fence gives a fencing token. A fenced delete is
+        // sent below as one request. If its range spans partitions, the cluster rejects that
+        // request and deletes nothing.
         if (spanned.isPresent() && !isGiven("--fence"))
             return deleteInParts(count -> deletePartitions(store, range, spanned.get(), count));
         try {
@@ -259,8 +259,9 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     private int report(DeleteResult result) throws IOException {
-        // With --seen (a causal context), always report the key as deleted. The replica that
-        // answered may have found nothing only because the values have not reached it yet.
+        // With --seen, the delete targets values that the user has read, so always report the key
+        // as deleted. The replica that answered may have found nothing only because those values
+        // have not reached it yet.
         boolean isDeleted = result.deleted() || seen.context().isPresent();
         long count = result.count();
         Header header = result.header();

@@ -118,8 +118,9 @@ public final class GetCommand extends ReadCommand {
     }
 
     /**
-     * Whether the values are the elements of a set, rather than conflicting values (siblings). A
-     * response for a set is recognized by its lack of write ids.
+     * Whether the key's values are the elements of a set, rather than conflicting values
+     * (siblings). A response has the id of the write behind each sibling, but has no such ids for a
+     * set.
      */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();

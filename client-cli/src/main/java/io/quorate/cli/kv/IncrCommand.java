@@ -104,8 +104,8 @@ public final class IncrCommand extends WriteCommand {
     }
 
     /**
-     * Reads the key. Returns empty in a quorum keyspace, where the replicas add up a counter's
-     * increments, so that no compare-and-set is needed.
+     * Reads the key for a compare-and-set. Returns empty in a quorum (Dynamo-style) keyspace, which
+     * needs no compare-and-set because its replicas add up a counter's increments themselves.
      */
     private Optional<GetResult> readUnlessInRing(Kv store) {
         try {
@@ -121,9 +121,9 @@ public final class IncrCommand extends WriteCommand {
     }
 
     /**
-     * The transaction that stores the sum if the key is unchanged. It keeps the key's remaining
-     * TTL. Returns empty if less than one second of the TTL remains. A put would have to round that
-     * up to the minimum TTL of one second, and a counter that is incremented often would then never
+     * A transaction that stores the sum if the key is unchanged, and keeps the key's remaining TTL.
+     * Returns empty if less than one second of the TTL remains. One second is the minimum TTL of a
+     * put, so each such increment would extend the key's life, and a busy counter would never
      * expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {

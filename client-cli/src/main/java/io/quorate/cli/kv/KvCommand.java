@@ -55,8 +55,9 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs {@code work} against only the partition that the given group holds. If {@code store} is
-     * a session, the work runs in that session and advances its token.
+     * Runs {@code work} against a single partition of the keyspace: the one stored by the given
+     * consensus group. If {@code store} is a session, the work runs in that session and advances
+     * the session token.
      */
     final <T> T inPartition(Kv store, int group, Function<Kv, T> work) {
         KvClient partition = client.onlyPartitionIn(group);
@@ -70,8 +71,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Checks whether a request was refused because quorum keyspaces do not support it. If so,
-     * returns the quorum keyspace's replicas and settings.
+     * Checks whether a request was refused as unsupported because the keyspace is a quorum
+     * (Dynamo-style) keyspace. If so, returns that keyspace's replicas and settings.
      *
      * @throws KvException the refusal itself, if it has another cause
      */
@@ -116,8 +117,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs a transaction. If it was applied but its result is lost, it is unknown whether its
-     * condition held. This method then prints an error and returns empty.
+     * Runs a transaction. If the cluster applied it but the result was lost, kvctl cannot tell
+     * which branch ran. In that case, prints an error and returns empty.
      */
     public final Optional<TxnResult> runTxn(Kv store, Txn txn) {
         try {

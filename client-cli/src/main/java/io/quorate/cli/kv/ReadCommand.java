@@ -5,7 +5,7 @@ import io.quorate.client.QuorumOptions;
 
 import picocli.CommandLine.Mixin;
 
-/** A subcommand that only reads keys. It has the options of reads in a quorum keyspace. */
+/** A subcommand that only reads keys. It accepts read options for Dynamo-style keyspaces. */
 abstract class ReadCommand extends KvCommand {
 
     @Mixin private ReadQuorumOptions readQuorum;

@@ -8,7 +8,10 @@ import picocli.CommandLine.TypeConversionException;
 
 import java.util.Optional;
 
-/** The option {@code --seen}: the causal context of the values that a quorum write replaces. */
+/**
+ * The option {@code --seen}, for writes to a Dynamo-style keyspace. It takes the causal context
+ * from an earlier response, so that the write replaces exactly the values seen then.
+ */
 final class SeenOption {
 
     @Option(

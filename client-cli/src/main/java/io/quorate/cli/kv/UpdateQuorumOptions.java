@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 import java.util.Optional;
 
-/** The quorum options of a read-modify-write, such as {@code incr}, in a quorum keyspace. */
+/** The quorum options of a read-modify-write, such as {@code incr}, in a Dynamo-style keyspace. */
 final class UpdateQuorumOptions {
 
     @Option(

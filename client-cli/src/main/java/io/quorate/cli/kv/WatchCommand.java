@@ -242,8 +242,9 @@ public final class WatchCommand extends Subcommand {
     }
 
     /**
-     * Prints a marker line of {@code --coalesce}: {@code reset} before a listing of the current
-     * keys, or {@code live} after the listing, when changes follow again.
+     * Prints a marker line. With {@code --coalesce}, a watch lists the current keys in place of
+     * changes that were compacted away. The marker {@code reset} precedes that listing, and {@code
+     * live} follows it, when individual changes resume.
      */
     private void printMark(String type, long revision, String node) throws IOException {
         print(

@@ -136,8 +136,8 @@ public final class LeaseCommand extends CommandGroup {
                     validUntil = sentNanos + lease.ttl().toNanos();
                     pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
                 } catch (KvException why) {
-                    // Retry until the lease expires, so that a leader election does not end the
-                    // lease.
+                    // Retry a failed renewal until the lease expires, so that the lease survives a
+                    // brief outage such as a leader election.
                     boolean lasts = System.nanoTime() - validUntil < 0;
                     boolean isGone =
                             why.reason() == Reason.LEASE_NOT_FOUND

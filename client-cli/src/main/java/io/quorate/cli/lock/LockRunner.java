@@ -50,7 +50,10 @@ final class LockRunner {
         owner.interruption().onInterrupt(() -> interrupted.complete(null));
     }
 
-    /** Prints the lock's key and fence, holds the lock until Ctrl-C, and returns the exit code. */
+    /**
+     * Prints the lock's key and fencing token, holds the lock until Ctrl-C, and returns the exit
+     * code.
+     */
     int untilInterrupted(Fence fence) throws IOException {
         owner.print(
                 "key\t" + Text.escaped(fence.key()) + "\nfence\t" + fence,
@@ -90,7 +93,10 @@ final class LockRunner {
         return process.exitValue();
     }
 
-    /** Handles the command's exit. If kvctl was paused, the lock may have expired meanwhile. */
+    /**
+     * Handles the child's exit. First checks that the lock is still held: it may have expired while
+     * the kvctl process was suspended.
+     */
     private int ended(ChildProcess child, int code, Duration grace) {
         if (!isHeld.getAsBoolean()) {
             int lostCode = reportLost(" The command had ended with exit code " + code + ".");

@@ -52,9 +52,10 @@ final class JoinCommandLine {
     }
 
     /**
-     * The {@code --site} flag for a new node; empty if the cluster uses no sites. Without the flag,
-     * the node would form a site of its own. With {@code --standby-timeout}, the cluster needs
-     * answers from a majority of every site, so losing that one node would stop the cluster.
+     * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites.
+     * Without the flag, the node would form a one-node site. That is dangerous: a cluster run with
+     * {@code --standby-timeout} needs answers from a majority of every site, so it would stop if
+     * that node failed.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";

@@ -87,8 +87,8 @@ final class Export implements AutoCloseable {
                                                 latest.keyspaces()
                                                         .holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the current revision again. The hold protects revisions from compaction only from
-        // the moment it was taken, so it may not cover the revision that was read before.
+        // Read the current revision again. 'hold' blocks compaction only from the moment it was
+        // acquired, so the revision that was read before then may not be protected.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -144,10 +144,11 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // An export without a revision cannot check the partial file's last key against the
-        // cluster, so it relies on the history (timeline) in the file's header. Older releases
-        // wrote no history. Resume their files only in epoch 0, that is, if the cluster has never
-        // had a restore, promotion or recovery.
+        // This export is not a snapshot at one revision, so the partial file's last key cannot be
+        // checked against the cluster. The only evidence that the cluster has lost no data since is
+        // the history (timeline) in the file's header, which was compared above. Files of older
+        // releases lack it, so resume those only if the cluster has never had a restore, promotion
+        // or recovery (epoch 0).
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
@@ -191,8 +192,8 @@ final class Export implements AutoCloseable {
 
     /**
      * Throws if the keyspace was deleted and recreated during an export with eventual consistency.
-     * A recreated keyspace is recognized by its different group numbers. Also throws if a restore,
-     * promotion or recovery may have lost keys.
+     * Recreating a keyspace gives its replica groups new numbers, which is how this is detected.
+     * Also throws if a restore, promotion or recovery may have lost keys.
      */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));
@@ -268,8 +269,9 @@ final class Export implements AutoCloseable {
     }
 
     /**
-     * Returns the function that adds TTLs to a page of keys. In a stale export, leased keys get an
-     * unknown TTL, because only a leader knows a lease's remaining time.
+     * Returns the function that adds TTLs to a page of keys. In an export that reads without a
+     * leader (eventual consistency), leased keys get an unknown TTL, because only a leader knows a
+     * lease's remaining time.
      */
     private Function<List<KeyValue>, List<Entry>> ttlLookup(KvClient group, String leasePrefix) {
         return isStale
@@ -287,7 +289,10 @@ final class Export implements AutoCloseable {
         return entries;
     }
 
-    /** Groups a quorum keyspace's page by key. The page has all siblings of each of its keys. */
+    /**
+     * Groups a page of a quorum (leaderless) keyspace by key. A key's siblings, its concurrent
+     * values, are always in the same page.
+     */
     private static List<Entry> withSiblings(List<KeyValue> page) {
         Map<Bytes, List<Entry>> keys = new LinkedHashMap<>();
         for (KeyValue kv : page) {

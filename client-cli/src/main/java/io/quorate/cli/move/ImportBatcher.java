@@ -112,7 +112,7 @@ final class ImportBatcher {
         allBytes = 0;
     }
 
-    /** Whether a failed batch may be partly stored. One transaction never is. */
+    /** Whether a failed batch may be partly stored. Never true if it was a single transaction. */
     boolean mayBePartlyStored() {
         return hasPartialBatch || ring.filter(RingWrites::mayHaveWritten).isPresent();
     }

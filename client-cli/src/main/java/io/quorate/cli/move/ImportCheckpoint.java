@@ -63,9 +63,9 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
     }
 
     /**
-     * Whether a saved checkpoint comes from the keyspace's current history. A checkpoint of release
-     * 0.4.0 records only the epoch, so only that is compared. Older ones record nothing, and are
-     * accepted.
+     * Whether a saved checkpoint comes from the keyspace's current history (timeline). A checkpoint
+     * of release 0.4.0 records only the epoch, which rises at each restore or failover, so only
+     * that is compared. Older ones record nothing, and are accepted.
      */
     private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
         Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);

@@ -27,8 +27,8 @@ import java.util.Optional;
 record KeyspaceHistory(long epoch, long group, String id) {
 
     /**
-     * The timeout for fetching the history id from group 1. It is short because an export must work
-     * even while group 1 is down.
+     * The timeout for fetching the cluster's history (timeline) id, which the first consensus group
+     * stores. It is short because an export must work even while that group is down.
      */
     private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 

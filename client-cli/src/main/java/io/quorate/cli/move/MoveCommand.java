@@ -98,10 +98,10 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // The exit code chosen here is used only if the command changed no key. So a request
-            // with an unknown outcome gets UNREACHABLE, because OUTCOME_UNKNOWN would suggest a
-            // write. Such a request can be a read: reading a lease's TTL goes through the consensus
-            // log.
+            // This exit code is used only if the command changed no key. A request can still have
+            // an unknown outcome then: reading a lease's TTL goes through the consensus log, like a
+            // write. Use UNREACHABLE for that, since OUTCOME_UNKNOWN would suggest that keys may
+            // have changed.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

@@ -224,8 +224,9 @@ final class RevisionImport {
             if (!isEqual) {
                 Comparison comparison = load.compare(etcd.keys(last));
                 isEqual = comparison.differences() == 0;
-                // A difference is an error only if etcd is still at the compared revision.
-                // Otherwise a process with --follow may have copied newer changes already.
+                // A difference between the copy and etcd is an error only if etcd is still at
+                // revision 'last'. If etcd has moved on, another import process, run with --follow,
+                // may already have applied newer changes to the copy.
                 if (!isEqual && etcd.revision() == last)
                     throw new MoveException(
                             Why.CANNOT_RESUME,
@@ -291,18 +292,18 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // A new keyspace may start at a revision far above etcd's, so treat such a revision as 0
-        // and try the import anyway. The cluster refuses the import only if the keyspace already
+        // An empty, new keyspace may already report a revision far above etcd's. Treat that as 0
+        // and try the import anyway: the cluster refuses the import only if the keyspace already
         // has MVCC history.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // Decide whether the earlier copy can be continued. The keyspace may have only some events
-        // of revision 'reached', so the watch must read that revision again. This works only if
-        // 'reached' is above etcd's compacted revision, 'oldest', because etcd has dropped the
-        // delete events of the compacted revision itself.
+        // Decide whether an interrupted copy can be continued. It may have stopped partway through
+        // the events of revision 'reached', so the watch must replay that revision. That requires
+        // 'reached' to be strictly above 'oldest', etcd's compacted revision, because compaction
+        // also drops the delete events at 'oldest' itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(

@@ -70,8 +70,8 @@ public final class HeaderFormatter {
     }
 
     /**
-     * The suffix for a write's success message: ", revision 7" in a consensus keyspace, or " on n1
-     * and n3" in a quorum keyspace.
+     * The suffix for a write's success message: ", revision 7" in a consensus keyspace. A quorum
+     * (Dynamo-style) keyspace has no revisions, so there it names the replicas: " on n1 and n3".
      */
     public static String ofWrite(Header header) {
         return header.quorum()

@@ -146,12 +146,14 @@ public final class Json {
         return end();
     }
 
-    /** Writes the number as the field {@code group}. Group 1, the default, gets no field. */
+    /**
+     * Writes a consensus group's number as the field {@code group}, unless it is the default, 1.
+     */
     public Json group(int number) {
         return number == Groups.FIRST ? this : field("group", number);
     }
 
-    /** Writes a key with its value, revisions and lease as fields of the open object. */
+    /** Writes a key with its value, revisions and lease as fields of the current JSON object. */
     public Json fields(KeyValue kv) {
         field("key", kv.key())
                 .field("value", kv.value())

@@ -6,7 +6,10 @@ import io.quorate.client.Ring;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Formats what only quorum keyspaces return: replicas, hinted handoffs and read repairs. */
+/**
+ * Formats what only quorum (Dynamo-style) keyspaces return: replicas, hinted handoffs and read
+ * repairs.
+ */
 public final class QuorumFormatter {
 
     private QuorumFormatter() {}

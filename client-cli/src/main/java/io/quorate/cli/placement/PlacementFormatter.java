@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes the placement as text and as JSON. */
+/** Formats the replica placement (which members store which groups) as text and as JSON. */
 final class PlacementFormatter {
 
     private PlacementFormatter() {}

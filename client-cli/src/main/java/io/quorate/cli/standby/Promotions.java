@@ -53,9 +53,9 @@ final class Promotions {
     }
 
     /**
-     * Runs {@code call} to test whether the member still accepts the client's auth token. A token
-     * that a member issued while the cluster had no leader becomes invalid when that member
-     * restarts, so retrying with it is pointless. Any other error is thrown.
+     * Runs {@code call}, and returns false if the member rejects the client's auth token. Any other
+     * error is thrown. A token that a member issued while the cluster had no leader becomes invalid
+     * when that member restarts, so retrying with it is pointless.
      */
     static boolean acceptsToken(Runnable call) {
         try {

@@ -59,8 +59,9 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // A failure of this dry run needs no special handling. Only a real recovery stops members
-        // from accepting log entries, and must be repeated after a failure to unblock them.
+        // If this dry run fails, there is nothing to clean up. A real recovery differs: it stops
+        // members from accepting log entries, so after a failure the user must rerun it to unblock
+        // them.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {

@@ -83,8 +83,8 @@ public record ClusterHealth(
      * @throws KvException if no majority confirms one
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // To learn the revision, describe the keyspace. Like a get, that is a linearizable read,
-        // but it needs no key that belongs to the keyspace's group.
+        // Describing a keyspace is a linearizable read, so it returns such a revision. A get would
+        // too, but it would need a key that is stored in this consensus group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
@@ -123,7 +123,7 @@ public record ClusterHealth(
         return " does not answer";
     }
 
-    /** The problems that the reachable members have in one group other than group 1. */
+    /** The problems that the reachable members have in a consensus group other than the first. */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();
         if (!group.hasLeader()) return List.of(name + " has no leader");

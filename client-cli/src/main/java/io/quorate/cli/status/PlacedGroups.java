@@ -18,8 +18,8 @@ public final class PlacedGroups {
     private PlacedGroups() {}
 
     /**
-     * The placed groups that the user is allowed to see. Empty if the cluster runs a release that
-     * does not support placement.
+     * The consensus groups with replicas on only some members, as far as the user may see them.
+     * Empty if the cluster runs a release that does not support placement.
      */
     public static List<Placement.Group> of(KvClient client) {
         try {
@@ -31,7 +31,7 @@ public final class PlacedGroups {
     }
 
     /**
-     * The message for a placed group that reports no status: either the group has lost all its
+     * The message for a consensus group that reports no status: either the group has lost all its
      * replicas, or none of them answers.
      */
     public static String whySilent(Placement.Group group) {

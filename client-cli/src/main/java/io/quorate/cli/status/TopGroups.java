@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of groups in {@code kvctl top}. It is left out if there is only group 1. {@code rates}
- * maps a group's number to its applied log entries per second. A group has no rate if the previous
- * refresh did not list it.
+ * The table of consensus groups in {@code kvctl top}. It is left out if there is only one group.
+ * {@code rates} maps a group's number to its applied log entries per second. A group has no rate if
+ * the previous refresh did not list it.
  */
 record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 

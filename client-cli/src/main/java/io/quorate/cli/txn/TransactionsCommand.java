@@ -64,9 +64,10 @@ public final class TransactionsCommand extends CommandGroup {
         }
 
         /**
-         * Lists the open transactions. If some groups are on only some members, no single member
-         * knows all transactions, so this merges the lists of all members. If no member returns a
-         * list, it makes one more ordinary call, whose exception gives the cause.
+         * Lists the unfinished transactions that span consensus groups. If some groups have
+         * replicas on only some members, a member may not know every transaction, so this merges
+         * the lists of all members. If no member answers, it repeats the request through {@code
+         * client}, so that the resulting exception tells the user why.
          */
         private List<Transactions.Open> open(KvClient client) {
             if (PlacedGroups.of(client).isEmpty())

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Records the calls to one quorum keyspace, for the causal checkers. Thread-safe. */
+/**
+ * Records the calls to one quorum (Dynamo-style) keyspace, as a history for the checkers of causal
+ * consistency. Thread-safe.
+ */
 final class AccessRecorder {
 
     private final List<Access> history = Collections.synchronizedList(new ArrayList<>());

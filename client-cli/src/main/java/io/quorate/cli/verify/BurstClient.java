@@ -61,7 +61,7 @@ final class BurstClient {
         this.load = load;
     }
 
-    /** Puts and gets one key through a pipeline. */
+    /** Sends puts and gets of one key in order, without waiting for each response. */
     void pipeline() {
         pipeline(client);
     }
@@ -123,9 +123,9 @@ final class BurstClient {
     }
 
     /**
-     * Whether to make this write large. In an overload test, every second write is large. An
-     * overloaded leader refuses a large write but has room for the small write after it. This tests
-     * that the small write does not overtake the large write.
+     * Whether to make this write large. In an overload test, every second write is large, because
+     * an overloaded leader may refuse a large write yet have room for the small write that follows.
+     * The test checks that the small write still does not overtake the large one.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

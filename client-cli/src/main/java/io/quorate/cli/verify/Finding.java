@@ -42,8 +42,9 @@ public record Finding(String checker, Verdict verdict) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // The operations' revisions suggest an order, which speeds up the linearizability
-            // search. Use them only if they have passed the check of revision order.
+            // The revisions in the responses suggest an order of the operations, which speeds up
+            // the linearizability search. Use that hint only if RevisionOrder found the revisions
+            // consistent.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)
@@ -72,7 +73,7 @@ public record Finding(String checker, Verdict verdict) {
         return history.only(each -> each.invocation().onlyKey().orElse("").startsWith(folder));
     }
 
-    /** If the run was inconclusive, changes each verdict "holds" to "undecided". */
+    /** If the run was inconclusive, downgrades each passing verdict to "undecided". */
     static List<Finding> weakened(List<Finding> findings, Optional<String> whyInconclusive) {
         if (whyInconclusive.isEmpty()) return findings;
         var undecided = new Verdict.Undecided(whyInconclusive.get());

@@ -7,15 +7,18 @@ public enum Model {
     /** Every operation takes effect at one moment between its call and its response. */
     LINEARIZABLE,
     /**
-     * Reads in a session show what the session has written and read, and no read shows a value that
-     * was never written.
+     * Session guarantees: a read reflects the earlier writes and reads of its own session. Also, no
+     * read returns a value that was never written.
      */
     SESSIONS,
     /** Checks both linearizability and session guarantees, using the same clients for both. */
     ALL,
-    /** The guarantees of a quorum keyspace, which {@link QuorumWorkloadRun} checks. */
+    /** The guarantees of a Dynamo-style keyspace, which {@link QuorumWorkloadRun} checks. */
     QUORUM,
-    /** Transactions across groups are strictly serializable. A {@link TxnWorkloadRun} checks it. */
+    /**
+     * Strict serializability of transactions across consensus groups, which a {@link
+     * TxnWorkloadRun} checks.
+     */
     TRANSACTIONS,
 
     /** The guarantees of a partitioned keyspace. A {@link PartitionWorkloadRun} checks them. */

@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Sends operations to a cluster and returns their outcomes. All keys share one prefix and one
- * lease. When the lease ends, the cluster deletes the keys and refuses late writes. Thread-safe.
+ * lease. When the lease ends, the cluster deletes the keys and refuses late puts. Thread-safe.
  */
 final class OperationExecutor {
 

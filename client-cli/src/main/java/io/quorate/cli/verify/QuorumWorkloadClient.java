@@ -44,7 +44,10 @@ final class QuorumWorkloadClient {
         this.recorder = recorder;
     }
 
-    /** A key's values as this client last saw them. A write with {@code context} replaces them. */
+    /**
+     * A key's values as this client last saw them, with their causal context. A write that passes
+     * this context replaces those values.
+     */
     private record Known(String key, List<String> values, KeyContext context) {}
 
     /** Reads a key, writes it, or both. Throws a {@link KvException} if a request failed. */

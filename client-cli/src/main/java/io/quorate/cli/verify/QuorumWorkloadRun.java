@@ -28,8 +28,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Creates three quorum keyspaces: one that keeps concurrent values (siblings), one of counters and
- * one of sets. Runs clients against them, checks the history, and deletes the keyspaces.
+ * Creates three quorum (Dynamo-style) keyspaces: one that keeps concurrent values (siblings), one
+ * of counters and one of sets. Runs clients against them, checks the history, and deletes the
+ * keyspaces.
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
@@ -121,7 +122,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     }
 
     private List<Finding> check(MemberClients members, int copies) {
-        // Compare the replicas first, since the final read would repair any difference.
+        // Compare the replicas before the final read, whose read repair would hide any difference.
         Verdict agreement = agreement(members);
         int answered = highestQuorum(copies, this::readLast);
         if (answered < copies && !agreement.holds()) {
@@ -178,8 +179,8 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     /**
      * The keys and values that one member stores; empty if the member does not answer. The read
-     * uses eventual consistency, so it asks only that member's replica. At any other level, the
-     * client would send the read to the member that handled the client's last write.
+     * uses eventual consistency, so that it goes only to that member's replica. At any other level,
+     * the client library would route the read to whichever member handled its last write.
      */
     private static Optional<Map<String, List<String>>> contentOf(KvClient member) {
         try {

@@ -32,9 +32,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * Limits the memory for range reads in the history. A run ends early once its range reads have
-     * covered {@code PAIRS_PER_OPERATION * operationsMax} keys in total. Each such key takes about
-     * 300 bytes in the history and the checker, or half of that if the key is absent.
+     * Limits the memory that range reads take up in the recorded history. A run ends early once its
+     * range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys in total. Each
+     * covered key costs about 300 bytes in the history and the checker, or half of that if the read
+     * did not find the key.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -209,7 +210,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return hasWritten ? Optional.empty() : Optional.of("no write was acknowledged");
     }
 
-    /** Revokes the lease, which deletes all keys of the run and fails its writes in flight. */
+    /**
+     * Revokes the run's lease. That deletes all keys of the run, and makes any put still in flight
+     * fail, because every put names the lease.
+     */
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);

@@ -111,7 +111,10 @@ public final class AdminServices {
         return services;
     }
 
-    /** The check that members use TLS among themselves, before authentication is turned on. */
+    /**
+     * The check that members use TLS among themselves, which must pass before authentication is
+     * turned on.
+     */
     public PeerPortCheck peerPorts() {
         return peerPorts;
     }

@@ -38,7 +38,10 @@ final class ClusterSurvey {
     private final Map<Integer, Long> committed = new TreeMap<>();
     private final Set<NodeId> olderReleases;
 
-    /** {@code olderReleases} are the nodes too old to report their rings and write quorums. */
+    /**
+     * {@code olderReleases} are the nodes whose release is too old to report their write quorums
+     * and the quorum keyspaces that they serve.
+     */
     ClusterSurvey(Map<NodeId, ListGroupsResponse> firstRound, Set<NodeId> olderReleases) {
         this.olderReleases = olderReleases;
         responses.putAll(firstRound);
@@ -113,10 +116,10 @@ final class ClusterSurvey {
     }
 
     /**
-     * A ring's availability. A node of an older release does not report which rings it serves. It
-     * is assumed to serve this ring if it has fully joined the ring, unless {@code peers} says
-     * otherwise. {@code peers} is the local replica's view of the other replicas; empty if this
-     * node has no replica.
+     * The availability of a ring (the replica set of a leaderless keyspace). A node of an older
+     * release does not report which rings it serves. Such a node is assumed to serve this ring if
+     * it has fully joined the ring, unless {@code peers} says otherwise. {@code peers} is the local
+     * replica's view of the other replicas; empty if this node has no replica.
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));
@@ -160,8 +163,8 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether some replica of a ring has synced with all the other nodes that hold the ring's data,
-     * and found that none of them has a complete copy.
+     * Whether a leaderless keyspace has no complete replica. True if some replica reports that it
+     * has synced with all other nodes that hold the keyspace's data, and found no complete copy.
      */
     boolean isIncomplete(GroupId ring) {
         return !where(response -> response.getIncompleteRingsList().contains(ring.value()))

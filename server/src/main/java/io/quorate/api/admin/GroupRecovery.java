@@ -38,9 +38,9 @@ import java.util.TreeSet;
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether this recovery applies to a keyspace. It always applies if the keyspace's group is
-     * placed, that is, has replicas on selected members only. For a group that lives on all
-     * members, it applies only if no member has an intact replica to repair from.
+     * Whether a keyspace may be recovered by recreating its lost groups empty. Always true if its
+     * group has replicas on selected members only. If its group has a replica on every member, true
+     * only if no member has an intact replica to repair from.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
@@ -91,9 +91,8 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * A group's replica set. A group that lives on all members has none recorded. For such a group,
-     * returns the set that it would get on conversion to a placed group (one that lives on selected
-     * members).
+     * A group's replica set. The set is recorded only for a group that lives on selected members.
+     * For a group that lives on all members, this builds one from the cluster's current members.
      */
     private ReplicaSet replicasOf(KeyspaceLocation location) {
         int copies = Math.min(cluster().voters().size(), ReplicaSet.COPIES_MAX);
@@ -164,9 +163,9 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
 
     /**
      * The revision above which a recreated group must start, so that it reuses none of the lost
-     * group's revisions. This is the revision high-water mark that group 1 has recorded. A cluster
-     * that was created by an older release may have recorded no mark for the group. In such a
-     * cluster, returns the higher of the mark and a conservative estimate.
+     * group's revisions. Normally this is the upper bound on those revisions that group 1 (the
+     * metadata group) has recorded. A cluster created by an older release may lack that record, so
+     * there the result is the higher of the recorded bound and a conservative estimate.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();

@@ -43,8 +43,8 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
             if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
                 response.addGroups(describe(group, first.engineView().members()));
         }
-        // Hide group 1's store size from a tenant (a user who has a home keyspace and lacks the
-        // observe right). The size would reveal how much other tenants store.
+        // Group 1's store is shared, so its size would reveal how much other users store. Hide the
+        // size from a tenant (a user with its own default keyspace and no OBSERVE right).
         if (permit.isTenant() && permit.sees(first.id()))
             response.getGroupsBuilder(0).clearStoreBytes();
         for (ServedRing ring : localGroups.rings().get()) {

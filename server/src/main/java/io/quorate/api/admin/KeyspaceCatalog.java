@@ -46,10 +46,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspace with this name, if group 1 has to delete it because the keyspace has no single
-     * working group that could. That applies to a quorum keyspace, a partitioned keyspace, and a
-     * keyspace whose group lives on selected members and has lost its majority through member
-     * removals.
+     * The keyspace with this name, if group 1 (the metadata group) must carry out its deletion. A
+     * keyspace's own consensus group normally does that. But a quorum keyspace has no such group, a
+     * partitioned keyspace has several, and a group on selected members may have lost its majority
+     * through member removals.
      */
     Optional<Keyspace> deletedByDirectory(String name) {
         Members cluster = group.engineView().members();
@@ -67,7 +67,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
                 .map(KeyspaceLocation::keyspace);
     }
 
-    /** The location of a partitioned keyspace's first partition. Always empty outside group 1. */
+    /**
+     * The location of a partitioned keyspace's first partition. Always empty outside group 1,
+     * because only that group stores the keyspace directory.
+     */
     Optional<KeyspaceLocation> partitioned(String name) {
         return group.state()
                 .directory()
@@ -187,8 +190,8 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes a placed keyspace that group 1 is about to delete, because the keyspace's own group
-     * has lost its majority.
+     * Describes a keyspace whose group lives on selected members and has lost its majority. Used
+     * when group 1 (the metadata group) is about to delete the keyspace on that group's behalf.
      */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()

@@ -123,10 +123,10 @@ record KeyspacePlacement(
     }
 
     /**
-     * The members that may hold a replica of a quorum keyspace. All voters qualify. If the cluster
-     * places replicas on selected members, so do the primary site's learners that already hold a
-     * replica or have room for one. If enough others remain, the result leaves out members that are
-     * draining, and members that are down and hold no replica yet.
+     * The members that may hold a replica of a quorum (leaderless) keyspace. All voters qualify. If
+     * the cluster places replicas on selected members, two more rules apply. A learner at the
+     * primary site qualifies if it holds a replica or has room for one. And as long as enough
+     * members remain, a member is left out if it is draining, or is down and holds no replica yet.
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {
         var hosts = new TreeSet<>(members.voters());

@@ -184,8 +184,8 @@ record KeyspacesService(
     }
 
     /**
-     * Creates a keyspace in its own group or ring. Does a linearizable read first, because a member
-     * that has just started may not know the cluster's version yet.
+     * Creates a keyspace that has its own consensus group or is leaderless. Does a linearizable
+     * read first, because a member that has just started may not know the cluster's version yet.
      */
     private void createOutsideFirstGroup(
             CreateKeyspaceRequest request,
@@ -264,7 +264,10 @@ record KeyspacesService(
         return GrpcErrors.invalid("copies, R and W are only for quorum keyspaces");
     }
 
-    /** Alters a quorum keyspace, based on the current ring, which it first reads linearizably. */
+    /**
+     * Alters a quorum (leaderless) keyspace. The change builds on the keyspace's current replicas
+     * and settings, so these are first read linearizably.
+     */
     private void alterRing(
             Permit permit,
             Command.AlterKeyspace limits,

@@ -181,8 +181,9 @@ record LoadingService(
 
     /**
      * Whether the cluster version supports two features: protecting old revisions from compaction,
-     * and keeping the owners of leases when a dump is loaded. A new group raises its own cluster
-     * version only after its first election, so group 1's version is accepted too.
+     * and keeping the owners of leases when a dump is loaded. Each group records the version
+     * itself, and a new group's record lags until after its first election. So the version that
+     * group 1 (the metadata group) has recorded counts too.
      */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())
@@ -191,8 +192,8 @@ record LoadingService(
 
     /**
      * Allows a dump only at revision 0, meaning the latest, or at a revision that is still
-     * readable. A revision is readable if it is not compacted, or if a history hold protects it
-     * from compaction. The revision is not checked while a dump is being loaded into the group.
+     * readable. A revision is readable if it is not compacted, or was explicitly protected from
+     * compaction. The revision is not checked while a dump is being loaded into the group.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {
@@ -235,7 +236,8 @@ record LoadingService(
             submit(request, responses);
             return;
         }
-        // Catch up with group 1 first: a lease's owner may be a user who was just created.
+        // A lease's owner may be a user who was just created. So first catch up with group 1, which
+        // stores the users.
         Runnable inCall = Context.current().wrap(() -> submit(request, responses));
         sync.catchUp(
                 request.getSerializedSize(),

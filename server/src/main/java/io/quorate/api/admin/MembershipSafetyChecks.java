@@ -44,7 +44,8 @@ record MembershipSafetyChecks(
 
     /**
      * Proposes a membership change, unless it would make a keyspace outside group 1 unavailable.
-     * Group 1's consensus engine checks its own quorum, and whether the change is valid.
+     * Group 1, which stores the membership, is not checked here: its consensus engine checks its
+     * own quorum, and whether the change is valid.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         requireReadable(change);

@@ -207,9 +207,9 @@ record PlacementService(
     }
 
     /**
-     * Throws a gRPC error if a group that lives on all members has not caught up with the cluster's
-     * membership. Converting such a group to a placed group (one with an explicit replica set)
-     * records all cluster members as its replicas. So they must all have joined the group already.
+     * Throws a gRPC error if a group that should span all members has not applied the latest
+     * membership change. Giving such a group an explicit replica set records every cluster member
+     * as a replica, which is correct only if every member has already joined the group.
      */
     private void requireAllMembers(GroupId id) {
         if (directory()

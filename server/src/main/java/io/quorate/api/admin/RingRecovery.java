@@ -71,8 +71,9 @@ record RingRecovery(GroupContext context, ServedGroup first) {
     }
 
     /**
-     * The commands that abandon these leaving replicas. The first command starts a new backup
-     * history (timeline), so that backup retention keeps the last backup that has the lost keys.
+     * The commands that abandon these removed replicas without waiting for their keys. The first
+     * command starts a new backup history (timeline), so that pruning old backups spares the last
+     * one that still has the lost keys.
      */
     private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
         List<Command> commands = new ArrayList<>();

@@ -80,9 +80,9 @@ record StatusBuilder(
     }
 
     /**
-     * The status for a tenant (a user who has a home keyspace and lacks the observe right). It
-     * omits the shared journal's size and fsync time, and group 1's store size, which would reveal
-     * other tenants' load.
+     * The status for a tenant (a user with its own default keyspace and no {@code OBSERVE} right).
+     * It omits figures that would reveal other users' load: the size and fsync time of the node's
+     * journal, and the size of group 1's shared store.
      */
     StatusResponse forTenant(StatusResponse status) {
         StatusResponse.Builder own = status.toBuilder().clearJournalBytes().clearJournalSyncUs();
@@ -155,8 +155,8 @@ record StatusBuilder(
     }
 
     /**
-     * A node's peer address, taken from group 1's member list. A placed group's member list stores
-     * no addresses.
+     * A node's peer address, taken from the member list of group 1, which spans the cluster. A
+     * group that lives on only some members has no addresses in its own list.
      */
     private String peerAddress(NodeId node) {
         return localGroups

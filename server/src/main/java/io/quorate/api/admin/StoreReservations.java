@@ -17,7 +17,7 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * Enforces each member's limit on the number of stores (one per group or ring that it holds).
+ * Enforces each member's limit on the number of stores (one per replica that the member holds).
  * Keyspaces whose creation is proposed but not yet applied count too. Runs on the event loop.
  */
 final class StoreReservations {
@@ -25,7 +25,10 @@ final class StoreReservations {
     private final ServedGroup group;
     private final PeerDirectory peers;
 
-    /** The routes of the keyspace creations that are proposed but not yet answered. */
+    /**
+     * Where each pending keyspace will be stored. A keyspace is pending from when its creation is
+     * proposed until the call is answered.
+     */
     private final List<Route> pendingCreations = new ArrayList<>();
 
     StoreReservations(ServedGroup group, PeerDirectory peers) {

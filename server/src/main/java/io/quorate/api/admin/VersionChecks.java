@@ -21,9 +21,10 @@ record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
     }
 
     /**
-     * Throws a gRPC error unless the cluster has {@link ClusterVersion#WITH_TENANTS}. A new group
-     * raises its own cluster version only shortly after its first election, so group 1's version is
-     * accepted too.
+     * Throws a gRPC error unless the cluster version is at least {@link
+     * ClusterVersion#WITH_TENANTS}. Each group records the version itself, and a new group's record
+     * lags until shortly after its first election. So the version that group 1 (the metadata group)
+     * has recorded counts too.
      */
     void requireTenants(String feature) {
         if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)

@@ -146,8 +146,9 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * The status of another member. While authentication is off, the member is asked at its client
-     * port, where it answers even if its peers cannot reach it.
+     * The status of another member. While authentication is off, this asks the member directly at
+     * its client port, which works even if its peers cannot reach it. Otherwise this node forwards
+     * the call.
      */
     public CompletionStage<MemberStatus> status(MemberStatus.Peer member) {
         if (secret.isPresent()) {

@@ -258,14 +258,17 @@ public final class EtcdApi {
         return keyspaces.filter(all -> all.ofDefault().first().isExcluded()).isPresent();
     }
 
-    /** Starts serving etcd calls. Call it once the local replica of group 1 is open. */
+    /**
+     * Starts serving etcd calls. Call it once the local replica of group 1, the consensus group
+     * that stores the users and the default keyspace, is open.
+     */
     public void serveFirst(EtcdGroup.Replica first, Membership membership) {
         EtcdNode node = newNode.apply(first, membership);
         keyspaces = Optional.of(new EtcdKeyspaces(node));
         loop.execute(node.availability()::begin);
     }
 
-    /** Starts serving etcd calls for the keyspace of a group other than group 1. */
+    /** Starts serving etcd calls for a keyspace that has a consensus group of its own. */
     public void serve(EtcdGroup.Replica replica) {
         var sync =
                 new RightsSync(loop, replica.mailbox()::post, System::nanoTime, Optional.empty());
@@ -480,9 +483,9 @@ public final class EtcdApi {
         EtcdGroup group = node.group();
         // If this member has lost its leader, refuse a sign-in, so that the client tries another
         // member. etcd's Go client signs in before each new stream, and other members may not
-        // recognize an auth token issued here. But allow the sign-in if any user has a home
-        // keyspace (the default for that user's etcd calls). That keyspace's group may still work
-        // while group 1, which stores the users, has no leader.
+        // recognize an auth token issued here. But allow the sign-in if any user has a default
+        // ("home") keyspace of their own. The consensus group that stores that keyspace may still
+        // work while the one that stores the users has no leader.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

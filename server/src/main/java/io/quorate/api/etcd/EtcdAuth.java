@@ -44,8 +44,8 @@ final class EtcdAuth {
     private EtcdAuth() {}
 
     /**
-     * Adds a user. Quorate itself creates the user root when it turns authentication on in open
-     * mode (see {@link AuthSwitch}). So if an etcd client adds root before it enables
+     * Adds a user. Quorate creates the user root by itself as soon as an etcd client begins to set
+     * up users or roles (see {@link AuthSwitch}). So if the client adds root before it enables
      * authentication, the call only sets root's password.
      */
     static CompletableFuture<Etcd.HeaderResponse> addUser(

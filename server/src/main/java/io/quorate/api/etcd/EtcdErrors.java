@@ -85,8 +85,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // etcd's clients never reopen a stream that failed with "no leader", so report a timeout
-        // instead. Keep "no leader" only if the client set the require-leader header, and this
-        // member is not shutting down, was not removed and has not lost its disk.
+        // instead. Keep "no leader" only if the client asked for it with the require-leader header.
+        // Even then, report a timeout if this member is shutting down, was removed or has lost its
+        // disk.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;

@@ -59,10 +59,10 @@ final class EtcdKeyspaces {
 
     /**
      * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for it. For a stream
-     * with the require-leader header, also waits for a leader to be elected. If a stream is
-     * forwarded to another member, only a timeout of this wait gives the client "no leader". {@link
-     * ResumableStream} replaces the other member's "no leader" errors, so that the client reopens
-     * the stream.
+     * with the require-leader header, also waits for a leader to be elected, and fails with "no
+     * leader" if that takes too long. A stream that is forwarded to another member can get that
+     * error only from this wait: if the other member reports "no leader", {@link ResumableStream}
+     * substitutes an error that makes the client reopen the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -82,8 +82,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Selects the caller's keyspace, and retries while group 1 has no leader to confirm the
-     * caller's permissions. An election in group 1 must not end a stream.
+     * Selects the caller's keyspace. That needs the leader of the consensus group that stores the
+     * users, to confirm the caller's permissions. Retries while that group has no leader, because
+     * an election there must not end a stream.
      */
     private CompletableFuture<SelectedKeyspace> selectDespiteElection(
             EtcdCaller caller, long startNanos) {
@@ -174,9 +175,10 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Whether this node can serve the keyspace. The keyspace's group must have a leader. This node
-     * must not be fenced, removed from the cluster, or one that has lost its disk. And the local
-     * replica, if there is one, must not be far behind.
+     * Whether this node can serve the keyspace. The keyspace's group must have a leader, and the
+     * local replica, if there is one, must not be far behind. The answer is also false if this node
+     * was removed from the cluster, has lost its disk, or is fenced (its site has stopped serving,
+     * because another site was or may be promoted).
      */
     boolean isHealthy(SelectedKeyspace keyspace) {
         EtcdGroup first = ofDefault.first();

@@ -124,8 +124,8 @@ final class EtcdKv {
 
     CompletableFuture<Etcd.CompactionResponse> compact(
             EtcdCall call, Etcd.CompactionRequest request) {
-        // Refuse to compact a non-default keyspace that is stored in group 1: it shares that
-        // group's MVCC history with other keyspaces.
+        // Refuse to compact a non-default keyspace that has no consensus group of its own: it
+        // shares the default group's MVCC history with other keyspaces.
         if (!call.node().keyspace().isDefault() && call.node().group().id.isFirst())
             throw EtcdError.DENIED.exception();
         if (request.getRevision() < 1) throw EtcdError.COMPACTED.exception();

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /**
  * Classifies the methods of etcd's API: which are read-only, which are forwarded, which are open to
- * tenants, and so on.
+ * tenants (callers of a non-default keyspace), and so on.
  */
 public final class EtcdMethods {
 

@@ -33,8 +33,8 @@ final class EtcdRanges {
     private static final int KEY_OVERHEAD_BYTES = 40;
 
     /**
-     * Key-value pairs below this size are kept serialized in a large range response. Larger pairs
-     * take hardly more heap as objects than serialized.
+     * A large range response keeps key-value pairs below this size in serialized form, to save
+     * heap. For larger pairs, that would save hardly any.
      */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 

@@ -27,9 +27,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class EtcdSnapshot {
 
-    /**
-     * How often to renew the hold that keeps the snapshot's revision readable despite compaction.
-     */
+    /** How often to renew the request that protects the snapshot's revision from compaction. */
     private static final long RENEWAL_NANOS = HistoryHoldTable.IDLE_NANOS_MAX / 10;
 
     private interface Step {
@@ -95,9 +93,8 @@ final class EtcdSnapshot {
     }
 
     /**
-     * Takes or renews the hold that keeps the snapshot's revision readable despite compaction. A
-     * failure, as on a full disk, is ignored: the snapshot then fails only if its revision gets
-     * compacted.
+     * Protects the snapshot's revision from compaction, or renews that protection. If this fails,
+     * as on a full disk, the snapshot continues, and fails only if its revision gets compacted.
      */
     private CompletableFuture<?> hold() {
         heldNanos = System.nanoTime();

@@ -58,9 +58,9 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether to run the transaction on this member's local state, without the leader. A
-     * transaction with only compares has not asked for a serializable read, so it runs locally only
-     * if the group has lost its leader.
+     * Whether to run the transaction on this member's local state, without the leader. That is so
+     * if all its operations are serializable reads. A transaction with compares but no operations
+     * has not asked for such a read, so it runs locally only if the group has lost its leader.
      */
     private boolean isLocal() {
         Etcd.TxnRequest txn = request.getRequestTxn();

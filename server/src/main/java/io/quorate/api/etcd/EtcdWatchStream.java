@@ -110,8 +110,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /**
      * Shrinks a request to an equivalent one of bounded size, by cutting overlong keys and dropping
-     * repeated filters. This is needed because a watch keeps its request, outside any memory
-     * budget.
+     * repeated filters. This is needed because a watch keeps its request in memory while it is
+     * open, and no memory budget counts those bytes.
      */
     private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
         var kept =

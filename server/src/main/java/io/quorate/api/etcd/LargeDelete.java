@@ -67,8 +67,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // Read at least two keys: the next delete uses the last key read as its exclusive end. A
-        // page may hold only one key, so keep reading pages until there are two.
+        // The next delete stops just before the last key read, so it needs at least two keys to
+        // make progress. A page may hold only one key, so keep reading pages until there are two.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)

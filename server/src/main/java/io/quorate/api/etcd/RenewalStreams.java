@@ -51,7 +51,10 @@ final class RenewalStreams {
         this.clock = clock;
     }
 
-    /** Starts monitoring a keep-alive stream. {@code first} is the local replica of group 1. */
+    /**
+     * Starts monitoring a keep-alive stream. {@code first} is the local replica of the default
+     * consensus group (group 1), which is used to detect a network partition.
+     */
     <Q, A> RenewalCall<Q, A> open(ServerCall<Q, A> client, EtcdGroup first) {
         var stream = new RenewalCall<>(client, first);
         open.add(stream);
@@ -116,10 +119,10 @@ final class RenewalStreams {
         /**
          * How long a renewal may go unanswered before the stream is closed.
          *
-         * <p>The limit is short if a network partition is likely: this node seems cut off, or group
-         * 1 has lost its leader. Group 1 has the shortest timeouts, so it notices a partition
-         * first. Even then the limit is not zero, because the group that stores the lease may still
-         * work.
+         * <p>The limit is short if a network partition is likely: this node seems cut off, or the
+         * default consensus group has lost its leader. That group has the shortest timeouts, so it
+         * notices a partition first. Even then the limit is not zero, because the group that stores
+         * the lease may still work.
          *
          * <p>Otherwise the limit is a fraction of the lease's TTL, but longer than an election.
          * Until a TTL is known, only a forwarded stream has a limit, because the member to which

@@ -81,9 +81,9 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
-     * "no revision". If the store is still at revision 0, this method advances it: in group 1 with
-     * a write that changes nothing, and in other groups with a SkipRevisions call. That call is
-     * denied to a caller who may only read, and the revision then stays 0.
+     * "no revision". If the store is still at revision 0, this method advances it: in the default
+     * consensus group with a write that changes nothing, and in other groups with a SkipRevisions
+     * call. SkipRevisions is denied to a caller who may only read, and the revision then stays 0.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);

@@ -14,8 +14,8 @@ import io.quorate.v1.ErrorReason;
 /**
  * Chooses the error with which a stream ends, because the error decides whether etcd clients resume
  * the stream. They should resume if the serving replica has moved or died. They must not if the
- * user's home keyspace (the default for that user's etcd calls) has changed. Runs on the event
- * loop.
+ * user's default ("home") keyspace has changed, because the stream would resume in a different
+ * keyspace. Runs on the event loop.
  */
 final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -48,8 +48,9 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
             super.close(resumable, details);
             return;
         }
-        // Catch up with group 1 before checking the user's home keyspace: the keyspace's group may
-        // have learned of a change before this node's replica of group 1 did.
+        // Check whether the user's default ("home") keyspace has changed. First catch up with the
+        // consensus group that stores the users: the group that served this stream may have learned
+        // of the change before this node did.
         access.sync()
                 .catchUp(
                         _ -> {

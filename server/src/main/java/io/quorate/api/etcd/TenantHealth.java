@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers a tenant's gRPC health check, and so also etcd's {@code /health}, with the health of only
- * the group that stores the tenant's keyspace. Runs on the event loop.
+ * Answers the gRPC health check, and so also etcd's {@code /health}, for a tenant (a caller of a
+ * non-default keyspace). The answer is the health of only the consensus group that stores the
+ * tenant's keyspace. Runs on the event loop.
  */
 record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts ports)
         implements ServerInterceptor {
@@ -27,9 +28,9 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // Skip the keyspace lookup for a probe that presents a node's certificate. The lookup finds
-        // the keyspace assigned to a user, and a node has none. Also, the lookup may wait for
-        // group 1, which such a probe must not do.
+        // Skip the keyspace lookup for a health probe that presents a node's certificate: the
+        // lookup finds a user's default keyspace, and a node has none. The lookup could also make
+        // the probe wait for the consensus group that stores the users, which must not happen.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);

@@ -26,7 +26,7 @@ final class TenantThrottle {
 
     /**
      * When a slow call lowers the rate limit, the new limit is a fraction of the measured
-     * throughput. A lower measurement is raised to this value first, so that one slow call during a
+     * throughput. The throughput is taken to be at least this value, so that one slow call during a
      * small burst does not throttle tenants hard.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;

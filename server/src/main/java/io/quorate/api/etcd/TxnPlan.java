@@ -160,8 +160,9 @@ final class TxnPlan {
 
     /**
      * Translates an etcd compare. Quorate does not accept a compare with an empty range or a
-     * negative number, but its result is known in advance. If that result is true, this returns
-     * empty. If it is false, this returns a valid compare that always fails.
+     * negative number, but the result of such a compare is known in advance. If that result is
+     * true, this method returns empty. If it is false, the method returns a valid compare that
+     * always fails.
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);

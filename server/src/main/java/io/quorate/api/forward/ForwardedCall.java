@@ -312,9 +312,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /**
      * The error for a forwarded call that the leader has not answered. If a stream of writes has
-     * reached the leader, the stream's gRPC status is passed on unchanged. Its unanswered
-     * operations may have taken effect, and one of Quorate's own errors would tell the client that
-     * none did.
+     * reached the leader, its unanswered writes may have taken effect. Its gRPC status is then
+     * passed on unchanged, because on a stream, Quorate's own errors mean that no unanswered write
+     * took effect.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

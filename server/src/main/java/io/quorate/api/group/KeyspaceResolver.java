@@ -68,9 +68,9 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The revision at which the named keyspace was created in group 1. Earlier revisions of group 1
-     * may belong to a deleted keyspace of the same name. Returns 0 in any other group, because such
-     * a group holds only one keyspace.
+     * The revision at which the named keyspace was created in group 1, whose keyspaces share one
+     * revision counter. Earlier revisions may belong to a deleted keyspace of the same name.
+     * Returns 0 in any other group, because such a group holds only one keyspace.
      */
     public long createdRevision(String name) {
         if (!failures.group().isFirst()) return 0;
@@ -78,10 +78,10 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision of group 1 may belong to an earlier, deleted keyspace with the same name.
-     * It may if it precedes the current keyspace's creation, and does not exceed the upper bound
-     * that group 1 records for the revisions of keyspaces with this name. No such bound was
-     * recorded for a keyspace deleted before cluster version 10.
+     * Whether a revision may belong to an earlier, deleted keyspace with the same name. Two things
+     * must hold: the revision precedes the current keyspace's creation, and it is at most the
+     * recorded upper bound on the revisions used under this name. No such bound was recorded for a
+     * keyspace deleted before cluster version 10.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
@@ -150,7 +150,7 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Runs a task once this node has applied every entry committed so far in group 1.
+     * Runs a task once this node has applied every entry committed so far in this resolver's group.
      *
      * @param then runs in the call's gRPC context, which holds the caller's permissions. It may
      *     throw a gRPC error, which fails the call
@@ -228,8 +228,8 @@ public record KeyspaceResolver(
                     }
 
                     // Redirects the client if the keyspace belongs to another group, and otherwise
-                    // reports the failure. Each group numbers its revisions separately. So the read
-                    // may have failed only because its revision is one of the other group's.
+                    // reports the failure. A read sent to the wrong group can fail merely because
+                    // each group numbers its revisions separately.
                     @Override
                     public void failed(Failure why) {
                         if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));

@@ -96,8 +96,8 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. A retry may be rejected because an
-     * earlier attempt of the same command was applied, but its result is lost. In that case the
+     * The error for a command that the state machine rejected. One kind of rejection means that an
+     * earlier attempt of the same command was applied, but its result is no longer known. That
      * error also carries a response header with the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {

@@ -59,7 +59,7 @@ final class GroupServices {
 
     final GroupCalls calls;
 
-    /** The root user's account. Empty unless this is group 1. */
+    /** The root user's account. Empty unless this is group 1, which stores the accounts. */
     Optional<RootAccount> root = Optional.empty();
 
     private final ServiceContext node;

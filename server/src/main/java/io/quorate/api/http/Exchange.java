@@ -45,7 +45,10 @@ final class Exchange {
      */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
-    /** How long a client may leave a response unread while the memory for responses is used up. */
+    /**
+     * How long a client may leave a response unread. After that, it is disconnected as soon as the
+     * node's memory budget for responses is used up.
+     */
     private static final long UNREAD_SECONDS_MAX = 10;
 
     /** A streaming call's service is asked to pause while this many response bytes are unsent. */

@@ -87,8 +87,8 @@ final class KeyResponses {
     /**
      * The HTTP status for an error. It is 504 if the request may have taken effect. Otherwise it
      * comes from the {@link ApiError} with the same reason and gRPC code. If none matches, it comes
-     * from the gRPC code alone. TOO_LARGE matches by reason only, because quorum keyspaces send it
-     * with another gRPC code.
+     * from the gRPC code alone. TOO_LARGE matches by reason only, because quorum (leaderless)
+     * keyspaces send it with another gRPC code.
      */
     private static int httpStatus(Status status, ErrorDetail detail) {
         if (detail.getOutcome() != OperationOutcome.NOT_DONE) return 504;

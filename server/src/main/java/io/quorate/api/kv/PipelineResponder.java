@@ -9,8 +9,8 @@ import java.util.function.ObjLongConsumer;
 
 /**
  * Sends a batch of pipeline results, and reports the operations to the metrics. It reads the clock
- * only once per batch. So it reports only two latencies: those of the first read and the first
- * write, which have waited longest.
+ * only once per batch, and reports two latencies: those of the batch's first read and first write,
+ * which have waited longest.
  */
 public final class PipelineResponder {
 

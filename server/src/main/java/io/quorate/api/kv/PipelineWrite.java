@@ -105,9 +105,9 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
 
     /**
      * Reports a write that the state machine rejected. Normally the stream continues, and the error
-     * tells the client not to retry, because later operations may already have taken effect. The
-     * exception is a write rejected for a gap in its client's sequence numbers, which ends the
-     * stream. Only a client whose exactly-once writes must apply in order gets that rejection.
+     * tells the client not to retry, because later operations may already have taken effect. But
+     * the stream ends if the write skipped a sequence number. That is an error only for a client
+     * whose exactly-once writes must apply in order.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -70,8 +70,8 @@ final class LockCommands {
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
         // A key without a lease id in its name is not a queue entry, and must not be deleted. For
-        // such a key, use two compares that contradict each other, so the transaction's condition
-        // fails.
+        // such a key, require create revision 0. That contradicts the other compare below, so the
+        // transaction deletes nothing.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         return new Command.Txn(
                 List.of(created(key, place.createRevision()), isEntry), List.of(delete), List.of());

@@ -102,9 +102,9 @@ final class MergedCalls {
 
     /**
      * Adds up the partitions' descriptions into one for the keyspace. The header's revision is the
-     * sum of the partitions' revisions, so it is at least as high as each of them. That matters to
-     * an older client's cache, which takes the header's revision for that of the one partition it
-     * caches. With a lower value, the cache could believe too early that it has caught up.
+     * sum of the partitions' revisions, so it is at least as high as each of them. An older client
+     * needs that: it caches one partition, and considers its cache current once the cache reaches
+     * the header's revision. A lower value could make a stale cache look current.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {

@@ -102,8 +102,8 @@ final class MergedWatch {
         if (response.getEventsCount() > 0) hadEvents.add(group);
         heard.add(group);
         // A progress notification (a response without events) tells the client that the whole watch
-        // is up to date. So drop it unless every partition has responded since the set `heard` was
-        // last cleared.
+        // is up to date. So relay one only when every partition has responded, and then start
+        // counting the partitions afresh.
         if (heard.size() == through.size()) heard.clear();
         else if (isMark) return;
         WatchResponse.Builder next = response.toBuilder();

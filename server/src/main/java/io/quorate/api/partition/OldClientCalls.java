@@ -24,10 +24,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Handles the calls of old clients to a partitioned keyspace. A client before 0.4.0 treats
- * partition 0 as the whole keyspace. The 0.4.0 client sends identical requests, but means only that
- * partition. The server cannot tell the two apart, so each response must be correct for both, or
- * the call must fail. Later clients set {@code knows_partitions}. Runs on the event loop.
+ * Handles the calls of old clients to a partitioned keyspace. When a client before 0.4.0 sends a
+ * request to partition 0, it means the whole keyspace. A 0.4.0 client sends the identical request
+ * to mean partition 0 alone. The server cannot tell the two apart, so each response must be correct
+ * for both, or the call must fail. Later clients set {@code knows_partitions}. Runs on the event
+ * loop.
  */
 final class OldClientCalls {
 
@@ -78,9 +79,9 @@ final class OldClientCalls {
 
     /**
      * Serves a get so that its response has a revision above 0, because an old kvctl takes revision
-     * 0 to mean an empty keyspace. Faking the revision would make a later watch miss a change. So a
-     * partition that was never written is really advanced to revision 1. The request to advance it
-     * has no effect if a write comes first.
+     * 0 to mean an empty keyspace. Merely reporting revision 1 would make a watch that starts after
+     * it miss the first write. So a partition that was never written is really advanced to revision
+     * 1. The request to advance it has no effect if a write comes first.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
         var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();

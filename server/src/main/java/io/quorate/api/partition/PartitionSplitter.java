@@ -171,7 +171,8 @@ public final class PartitionSplitter implements CallSplitter {
 
     /** Plans how to serve a call across groups; empty if {@code group} can serve it alone. */
     private <Q, A> Optional<Plan<A>> plan(GroupId group, MethodDescriptor<Q, A> method, Q request) {
-        // If the keyspace's own group has lost its data, only group 1 can delete the keyspace.
+        // A group that has lost its data cannot delete its own keyspace. Send the request to group
+        // 1, which lists all keyspaces.
         if (request instanceof DeleteKeyspaceRequest && directory.get().isLost(group))
             return passed(group, GroupId.FIRST, method, request);
         if (request instanceof DescribeKeyspaceRequest describe) {

@@ -40,9 +40,9 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
 
     /**
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
-     * replica. The caller passes in the keyspace's limits ({@code keyspace}) and replica set
-     * ({@code decided}) as group 1 has just applied them, because this node's replica learns of
-     * such a change only a moment later.
+     * replica. The limits ({@code keyspace}) and the replica set ({@code decided}) are parameters
+     * because the replica's own copies may be stale. A change to them is first applied in group 1
+     * (the metadata group), and reaches the replica a moment later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
@@ -57,8 +57,9 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
     }
 
     /**
-     * The nodes that are down and so block a change of the ring. Adding or removing a replica, or
-     * changing the ring's settings, needs all of the ring's nodes to be up.
+     * The nodes that are down and so block a change of the ring (the keyspace's replica set).
+     * Adding or removing a replica, or changing the settings, needs all of the ring's nodes to be
+     * up.
      */
     private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
         List<NodeId> holders = status.ring().holders();

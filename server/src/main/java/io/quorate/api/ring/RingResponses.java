@@ -74,8 +74,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * A response header with only the ids of the cluster, node and ring, and the epoch. A quorum
-     * keyspace has no term or revision to report.
+     * A response header with only the ids of the cluster, node and replica set, and the epoch
+     * (which rises at each restore or disaster failover). A quorum keyspace is leaderless, so it
+     * has no term or revision to report.
      */
     ResponseHeader.Builder header() {
         return headers.ofEpoch(ring.epoch());

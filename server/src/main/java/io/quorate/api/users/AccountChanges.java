@@ -101,9 +101,9 @@ public record AccountChanges(
     }
 
     /**
-     * Refuses a change while authentication is off, unless the change turns it on. A command that
-     * is submitted while authentication is off carries no user. So the state machine would apply
-     * the command unchecked, even if authentication had been turned on meanwhile.
+     * Refuses a change of users or roles while authentication is off, unless the change turns it
+     * on. A command submitted while authentication is off names no caller. If authentication were
+     * turned on before that command is applied, the command would escape the permission check.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
@@ -133,8 +133,8 @@ public record AccountChanges(
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
         // Quorate creates root automatically, so an etcd client's "add user root" only sets root's
-        // password, and arrives here. If the client gives no password, store the NO_PASSWORD marker
-        // instead of an empty hash, so that the etcd API can tell that root was added.
+        // password, and arrives here. An empty hash would look as if root had never been added. So
+        // if the client gives no password, store the NO_PASSWORD marker instead.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->

@@ -62,7 +62,10 @@ public final class AuthService implements AuthGrpc.AsyncService {
         this.header = header;
     }
 
-    /** Issues an auth token. First tries to catch up with group 1, to see new passwords. */
+    /**
+     * Issues an auth token. To see recent password changes, first tries to catch up with group 1,
+     * which stores the accounts.
+     */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();

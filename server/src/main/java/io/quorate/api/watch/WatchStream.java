@@ -28,9 +28,9 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /**
- * Connects one watch to its client. It first does a read, which waits until this node has reached
- * the watch's start revision. The watch hub then sends events as fast as the client reads them.
- * Runs on the event loop.
+ * Connects one watch to its client. It first waits, by means of a read, until this node has reached
+ * the watch's start revision. The group's {@code WatchHub} then sends events as fast as the client
+ * reads them. Runs on the event loop.
  */
 final class WatchStream implements WatchSink {
 

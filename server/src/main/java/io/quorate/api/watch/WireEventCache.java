@@ -18,7 +18,10 @@ import java.util.Optional;
  */
 public final class WireEventCache {
 
-    /** A cached event's heap bytes besides key and values: its objects, protobuf and map entry. */
+    /**
+     * The heap bytes that a cached event needs in addition to its key and values: for its objects,
+     * its protobuf message and its map entry.
+     */
     private static final int OBJECT_BYTES = 640;
 
     private record CacheKey(ChangeId change, boolean hasPrevious) {}

@@ -19,7 +19,7 @@ public final class TokenBucket {
 
     private final double nanosPerToken;
 
-    /** The bucket has no token to give while it needs longer than this to become full again. */
+    /** The bucket counts as empty while {@code fullNanos} is more than this far in the future. */
     private final long emptyNanos;
 
     private final long refillNanosMax;

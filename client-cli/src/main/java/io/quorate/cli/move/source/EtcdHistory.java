@@ -199,7 +199,7 @@ public final class EtcdHistory implements AutoCloseable {
             for (WatchResponse response : responses) {
                 checkGoesOn(response);
                 for (Mvcc.Event event : response.getEventsList()) {
-                    // In a delete event, the key's version is 0.
+                    // The event's type is not copied: a key with version 0 marks a delete.
                     KeyValue kv = EtcdClient.keyValue(event.getKv());
                     position = kv.modRevision() == revision ? position + 1 : 0;
                     revision = kv.modRevision();

@@ -15,10 +15,11 @@ import java.util.SortedSet;
 /**
  * A snapshot of the cluster's state, which is the planner's input.
  *
- * @param members the membership of group 1
+ * @param members the cluster's membership, which is that of its metadata group (group 1)
  * @param nodes the state of each member
- * @param groups the placed groups that have a leader
- * @param ringBytes the size of each ring's largest replica
+ * @param groups the placed groups (consensus groups that run on only some members) that have a
+ *     leader
+ * @param ringBytes the size of the largest replica of each ring (leaderless keyspace)
  */
 public record ClusterState(
         Directory directory,
@@ -28,7 +29,7 @@ public record ClusterState(
         SortedMap<GroupId, Long> ringBytes) {
 
     /**
-     * A placed group, as its leader's node has reported it.
+     * A consensus group whose replicas the planner places, as reported by the group's leader.
      *
      * @param bytes the size of the group's store
      * @param voters the nodes that currently vote in the group. This may lag behind the voters that

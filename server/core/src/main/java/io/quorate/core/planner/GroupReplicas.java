@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The rules for moving the replicas and votes of one placed consensus group. */
+/** The rules for moving one consensus group's replicas, and for changing which of them vote. */
 record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> nodes)
         implements Replicas {
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes for a new placed group: voters in the primary site, and learners in the others.
+ * The nodes for a new consensus group: voters in the primary site (data center), and learners in
+ * the standby sites.
  *
  * @param whyTooFew an error message, present if the primary site has too few eligible nodes for all
  *     replicas. A shortage in a standby site is not an error: its missing replicas are added later
@@ -18,8 +19,8 @@ public record InitialReplicas(
 
     /**
      * Chooses the nodes for a new group. {@code reserved} accounts for replicas that are already
-     * planned but not yet recorded in group 1's list of groups: it names a node once for each such
-     * replica.
+     * planned but not yet recorded in the cluster's list of groups: it names a node once for each
+     * such replica.
      */
     public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
         List<NodeId> voters = new ArrayList<>();

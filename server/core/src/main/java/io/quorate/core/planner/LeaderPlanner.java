@@ -13,7 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
-/** Evens out how many placed groups each node leads. */
+/**
+ * Evens out how many consensus groups each node leads. Considers only the groups whose replicas the
+ * planner places.
+ */
 public final class LeaderPlanner {
 
     /**

@@ -20,8 +20,8 @@ import java.util.TreeMap;
  * No move lowers the number of a group's zones or hosts, unless the group has too many replicas.
  * Each site is planned separately, the primary site first.
  *
- * <p>This class finds the moves that groups and rings must make. {@link ReplicaBalancer} then adds
- * those that only improve the placement.
+ * <p>This class finds the moves that consensus groups and rings (leaderless keyspaces) must make.
+ * {@link ReplicaBalancer} then adds those that only improve the placement.
  */
 public final class MovePlanner {
 
@@ -67,7 +67,7 @@ public final class MovePlanner {
     }
 
     /**
-     * The move that a group or ring needs most, if any. In order of priority: remove a surplus
+     * The move that a set of replicas needs most, if any. In order of priority: remove a surplus
      * replica, replace a dead one, add a missing one, or move one off a draining node.
      */
     private Optional<WantedMove> requiredMove(Replicas replicas) {
@@ -94,8 +94,9 @@ public final class MovePlanner {
 
     /**
      * Chooses the node whose replica to remove from a group that has too many. Learners are removed
-     * first. In a tie the leader is kept. That matters after the replicas have diverged: the
-     * operator then chooses one replica's state to keep, and the leader has that state.
+     * first. In a tie the leader is kept. That matters if the replicas have diverged and the
+     * operator has chosen which state to keep, because the leader is a replica with the chosen
+     * state.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

@@ -49,8 +49,9 @@ public final class NodeLoads {
     private final Map<NodeId, Load> loads = new LinkedHashMap<>();
 
     /**
-     * The number of stores that every node holds: one for group 1, one for each ring, and one for
-     * each group that is replicated on all members.
+     * The number of stores that every node holds: one for the cluster metadata (group 1), one for
+     * each leaderless keyspace, and one for each other consensus group that is replicated on all
+     * members.
      */
     private final int commonStores;
 
@@ -77,9 +78,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A ring's move stalls while one of the ring's nodes is down or removed. Do not count a
-        // stalled move toward MOVES_MAX, the limit on concurrent moves per node. Otherwise it could
-        // block the moves that rebuild the absent node's other replicas.
+        // A move in a ring (a leaderless keyspace's replica set) stalls while one of the ring's
+        // nodes is down or removed. Do not count a stalled move toward MOVES_MAX, the limit on
+        // concurrent moves per node. Otherwise it could block the moves that rebuild the absent
+        // node's other replicas.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);
@@ -145,7 +147,9 @@ public final class NodeLoads {
                 && !disk.isNegligible(cluster.bytes(group));
     }
 
-    /** Why a node cannot take a placed group's replica of {@code bytes} bytes; empty if it can. */
+    /**
+     * Why a node cannot take a consensus group's replica of {@code bytes} bytes; empty if it can.
+     */
     public Optional<String> whyNot(NodeId node, long bytes) {
         Optional<String> why = whyNoRing(node, bytes);
         if (why.isPresent()) return why;
@@ -162,8 +166,9 @@ public final class NodeLoads {
     }
 
     /**
-     * Why a node cannot take a ring's replica of {@code bytes} bytes; empty if it can. The node's
-     * limit on stores is not checked, because every node already has a store for each ring.
+     * Why a node cannot take a replica of a ring (leaderless keyspace) of {@code bytes} bytes;
+     * empty if it can. The node's limit on stores is not checked, because every node already has a
+     * store for each ring, even if it holds no replica.
      */
     public Optional<String> whyNoRing(NodeId node, long bytes) {
         NodeState state = cluster.nodes().get(node);
@@ -213,7 +218,7 @@ public final class NodeLoads {
         return nodes.subList(holders.size(), nodes.size());
     }
 
-    /** Adds one replica of a placed group to the load of each of these nodes. */
+    /** Adds one replica of a consensus group to the load of each of these nodes. */
     void reserve(Collection<NodeId> nodes) {
         for (NodeId node : nodes) of(node).replicas++;
     }

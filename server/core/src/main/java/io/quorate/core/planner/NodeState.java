@@ -8,7 +8,8 @@ import io.quorate.core.NodeId;
  * @param site the member's site (data center); empty if unknown
  * @param zone the member's zone; empty if it has none
  * @param host the machine that the member runs on
- * @param capacity how many groups and rings the member can hold, including group 1
+ * @param capacity how many consensus groups and leaderless keyspaces the member can hold, including
+ *     the metadata group (group 1)
  */
 public record NodeState(
         NodeId id,

@@ -97,9 +97,9 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The source nodes that are reserved for an emptier destination, which cannot take their
-        // replicas yet because of other moves. If a reserved node gave its replicas to a fuller
-        // destination instead, the emptier one would need a second move later.
+        // Destinations are served emptiest first. If one must wait for other moves to finish, the
+        // nodes that could give it a replica are reserved for it in this set. Otherwise they would
+        // give their replicas to a fuller destination, and a second move would be needed later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {

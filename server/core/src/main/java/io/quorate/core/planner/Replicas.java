@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** The replicas that one placed group or one ring has in the site that is being planned. */
+/**
+ * The replicas that one consensus group or one ring (leaderless keyspace) has in the site (data
+ * center) that is being planned.
+ */
 sealed interface Replicas permits GroupReplicas, RingReplicas {
 
     GroupId group();

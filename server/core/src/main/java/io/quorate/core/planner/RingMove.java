@@ -7,7 +7,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A ring's reconfiguration in progress, described as a move of replicas between nodes.
+ * A change in progress to a ring (the replica set of a leaderless keyspace), described as a move of
+ * replicas between nodes.
  *
  * @param sources the nodes that hold the ring's data
  * @param leaving the source nodes that will give up their replicas

@@ -14,10 +14,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rules for moving the replicas of one ring (quorum keyspace). The planner moves them only for
- * a repair, a drain or a site switchover, and never to balance load, because a move has two costs.
- * Each new replica uses up one of the ring's {@link Dot#SEATS_MAX} replica numbers, which are never
- * reused. And during a move, a request that overrides the R or W quorum may miss a write.
+ * The rules for moving the replicas of one ring (a leaderless, Dynamo-style keyspace). The planner
+ * moves them only for a repair, a drain or a site switchover, and never to balance load, because a
+ * move has two costs. Each new replica uses up one of the ring's {@link Dot#SEATS_MAX} replica
+ * numbers, which are never reused. And during a move, a request that overrides the R or W quorum
+ * may miss a write.
  */
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
@@ -27,8 +28,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
      * a new move may begin.
      */
     boolean finishOpenWork() {
-        // A ring restored from a backup has no replicas yet. It gets its first ones on the voters
-        // of group 1, without the planner.
+        // A leaderless keyspace that was just restored from a backup has no replicas yet. Its first
+        // replicas go to the voters of the metadata group (group 1), without the planner.
         if (ring.holders().isEmpty()) return false;
         var left = new TreeSet<>(ring.replicas());
         left.addAll(ring.goal().replicas());
@@ -58,9 +59,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Plans to add the ring's missing replicas; {@code left} holds the nodes of its remaining ones.
-     * This removes no replica, so it need not wait for other moves, for nodes that are down, or for
-     * the operator to resume paused placement.
+     * Plans to add the keyspace's missing replicas. {@code left} lists the nodes that still have
+     * one. Adding removes no replica, so it need not wait for other moves or for nodes that are
+     * down, and goes ahead even if the operator has paused replica moves.
      */
     private void fill(SortedSet<NodeId> left) {
         NodeLoads loads = plan.loads;
@@ -81,7 +82,7 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Whether to cancel the ring's running move: the planner began it, and a destination node has
+     * Whether to cancel the ring's running move: it empties a node that is draining or in another site, and a destination node has
      * been down too long, is draining, or has a full disk. A move can be cancelled only while all
      * old replicas still exist.
      */
@@ -142,7 +143,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
 
     @Override
     public Optional<String> whyWait(WantedMove move) {
-        // Moves that are part of a site switchover go ahead even while placement is paused.
+        // A move that is part of a switchover to another site (data center) goes ahead even if the
+        // operator has paused replica moves.
         return plan.isPaused() && move.reason() != Reason.STANDBY
                 ? Optional.of(SitePlan.PAUSED)
                 : whyNoMove();

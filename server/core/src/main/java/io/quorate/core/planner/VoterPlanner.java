@@ -13,10 +13,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Chooses the voters of group 1. A draining voter is replaced by a learner from the primary site.
- * If the operator has configured a number of voters, the planner maintains that number, and also
- * replaces dead voters. The planner never removes a member from the cluster, because that cannot be
- * undone.
+ * Chooses the voters of group 1, the consensus group that stores the cluster's metadata. A draining
+ * voter is replaced by a learner from the primary site. If the operator has configured a number of
+ * voters, the planner maintains that number, and also replaces dead voters. The planner never
+ * removes a member from the cluster, because that cannot be undone.
  */
 public final class VoterPlanner {
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change of replicas that a group or ring needs, before a target is chosen.
+ * A change of replicas that a consensus group or leaderless keyspace needs, before a destination
+ * node is chosen.
  *
  * @param from the node that gives up its replica; empty if a replica is only added
  */
