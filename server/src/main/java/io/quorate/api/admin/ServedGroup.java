@@ -56,13 +56,15 @@ public record ServedGroup(
     }
 
     /**
-     * Whether this replica accepts client calls. Matters only for a placed group, which lives on
-     * only some members.
+     * Whether this replica accepts client calls. In a group on all members, each voter and learner
+     * does. In a placed group, which lives on only some members, the target of a move does not yet.
      */
     public boolean serves(Directory newest) {
         Members members = engineView.members();
         return members.hasVote(self)
-                || newest.replicasOf(id).filter(set -> set.isServedBy(self, members)).isPresent();
+                || newest.replicasOf(id)
+                        .map(set -> set.isServedBy(self, members))
+                        .orElseGet(() -> members.find(self).isPresent());
     }
 
     ReplicaPosition position() {

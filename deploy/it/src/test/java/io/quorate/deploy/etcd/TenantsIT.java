@@ -29,6 +29,7 @@ import io.quorate.deploy.harness.Eventually;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.etcd.AuthGrpc;
@@ -130,6 +131,21 @@ class TenantsIT {
             var request = HttpRequest.newBuilder(URI.create("http://" + address + "/health"));
             return http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
         }
+    }
+
+    @Test
+    void aLearnerServesAKeyspaceWhoseGroupIsOnAllMembers() {
+        cluster = LocalCluster.started("tenants-learner", 1);
+        KvdNode learner = cluster.joining("n2", NodeEnvironment.onLoopback());
+        learner.awaitLive();
+        cluster.changeMembers("member", "add", "--learner", learner.member());
+        learner.awaitReady();
+        kvctl(0, "keyspace create shop --group new");
+        var shop = opened(EtcdClient.in("shop", learner.clientAddress()));
+
+        Eventually.holds(() -> shop.put(KEY, bytes("shop")));
+
+        assertEquals(1, get(shop).getCount());
     }
 
     @Test
