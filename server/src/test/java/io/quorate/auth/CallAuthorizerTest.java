@@ -21,6 +21,7 @@ import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.SetPasswordRequest;
+import io.quorate.wire.AuthorizationHeader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -30,8 +31,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,7 +51,7 @@ final class CallAuthorizerTest {
     private static final String SIGNED_IN =
             "OPEN SIGNED_IN SIGNED_IN_OR_NODE KEYS ROOT_OR_SELF IN_GROUP";
 
-    private final TestAccessControl node = new TestAccessControl();
+    private TestAccessControl node = new TestAccessControl();
     private Port port = Port.CLIENTS;
     private RemoteEnd remote = RemoteEnd.plain(AFAR);
     private GroupId group = GroupId.FIRST;
@@ -106,6 +110,57 @@ final class CallAuthorizerTest {
         Metadata deleted = node.addUser("app", Grant.of(Right.ROOT));
         node.change(new AccountChange.DeleteKey("app", "main"));
         assertPasses("OPEN", deleted);
+    }
+
+    @Test
+    void aNodeWithoutALeaderForTooLongPassesOnlyTheCallsOfARecovery() {
+        node.close();
+        node = new TestAccessControl(Optional.of(Duration.ofNanos(-1)));
+        node.enable();
+        Metadata root = node.addUser("app", Grant.of(Right.ROOT));
+        node.access.tick();
+        assertPasses("OPEN SIGNED_IN_OR_NODE OBSERVE RECOVER", root);
+    }
+
+    @Test
+    void aNodeThatHasJustStartedCatchesUpBeforeItIgnoresACredential() {
+        var headers = new Metadata();
+        headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(Secrets.newApiKey()));
+        Predicate<Metadata> decidesAtOnce =
+                sent ->
+                        node.access
+                                .authorizer(port, AccessPolicy.ACCESS_KEYS, group, remote, sent)
+                                .authenticateAtOnce(sent);
+        assertTrue(decidesAtOnce.test(new Metadata()));
+        assertFalse(decidesAtOnce.test(headers));
+
+        var _ = authorizer(AccessPolicy.ACCESS_KEYS, headers);
+        assertTrue(decidesAtOnce.test(headers));
+    }
+
+    @Test
+    void anOpenStreamIsAuthorizedAgainAfterEachChangeOfRights() {
+        node.enable();
+        node.access.tick();
+        var checks = new AtomicInteger();
+        node.access.opened(
+                new AccessControl.OpenStream() {
+                    @Override
+                    public boolean hasExpired() {
+                        return false;
+                    }
+
+                    @Override
+                    public void reauthorize() {
+                        checks.incrementAndGet();
+                    }
+                });
+        node.access.tick();
+        assertEquals(0, checks.get());
+
+        node.change(new AccountChange.AddRole("new"));
+        node.access.tick();
+        assertEquals(1, checks.get());
     }
 
     @Test

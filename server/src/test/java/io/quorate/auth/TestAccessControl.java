@@ -24,7 +24,8 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.wire.AuthorizationHeader;
 
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -40,9 +41,17 @@ public final class TestAccessControl implements AutoCloseable {
     public final AccessControl access;
 
     private final Deque<Runnable> loop = new ArrayDeque<>();
-    private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
+    final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
+
+    /** The wall clock by which credentials expire. */
+    Instant now = Instant.EPOCH;
 
     public TestAccessControl() {
+        this(Optional.empty());
+    }
+
+    /** {@code staleMax} is how long the node authorizes calls without a leader. */
+    TestAccessControl(Optional<Duration> staleMax) {
         replica.drive(state);
         access =
                 new AccessControl(
@@ -53,9 +62,9 @@ public final class TestAccessControl implements AutoCloseable {
                             loop.add(replica::turn);
                         },
                         state::directory,
-                        Optional.empty(),
+                        staleMax,
                         1,
-                        InstantSource.system(),
+                        () -> now,
                         new SilentCallListener());
         access.add(GroupId.FIRST, state);
     }
@@ -74,11 +83,11 @@ public final class TestAccessControl implements AutoCloseable {
         apply(new Command.ChangeAccounts(change));
     }
 
-    private void applyAsRoot(Command command) {
+    void applyAsRoot(Command command) {
         apply(new Command.By(privileges("root").user().caller(), Command.Purpose.DIRECT, command));
     }
 
-    private void apply(Command command) {
+    void apply(Command command) {
         Outcome outcome = replica.apply(CommandCodec.encode(command));
         assertFalse(outcome instanceof Outcome.Refused, outcome::toString);
     }
@@ -125,7 +134,7 @@ public final class TestAccessControl implements AutoCloseable {
         return new Grant(right, keyspace, bytes(start), bytes(end));
     }
 
-    private static Bytes bytes(String text) {
+    static Bytes bytes(String text) {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -67,6 +67,30 @@ final class AccountEditorTest {
     }
 
     @Test
+    void noKeyspaceBecomesAHomeWhileAnonymousMayUseIt() {
+        change(new AccountChange.GrantRole("anonymous", "unrestricted"));
+        assertTrue(refusal(new AccountChange.SetHome("ann", 2)).isPresent());
+    }
+
+    @Test
+    void anOpenSetUpEndsOnlyOnceRootCanTakeOver() {
+        var editor =
+                new AccountEditor(
+                        TestAccounts.after(Accounts.NONE, new AccountChange.EnableOpenly()),
+                        _ -> true);
+        editor.allowRemovalOfRoot();
+        assertEquals(Optional.empty(), editor.apply(new AccountChange.DeleteUser("root")));
+        accounts = editor.result(2);
+        var close = new AccountChange.RevokeRole("anonymous", "root");
+        assertTrue(accounts.isOpen());
+        assertEquals(
+                invalid("first add the user 'root', and give it the role 'root'"), refusal(close));
+
+        change(new AccountChange.AddUser("root", "hash", List.of("root")), close);
+        assertFalse(accounts.isOpen());
+    }
+
+    @Test
     void usersStayOnWhileAnyHasAHome() {
         change(new AccountChange.SetHome("ann", 2));
         assertEquals(

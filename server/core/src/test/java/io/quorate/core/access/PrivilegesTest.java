@@ -56,6 +56,43 @@ final class PrivilegesTest {
     }
 
     @Test
+    void theIndexOfOneRightInOneKeyspaceAnswersForNoOther() {
+        assertTrue(
+                holds(
+                        user ->
+                                user.covers(READ, 1, Bytes.EMPTY, Bytes.EMPTY)
+                                        && !user.covers(READ, 2, Bytes.EMPTY, Bytes.EMPTY)
+                                        && !user.covers(Right.WRITE, 1, Bytes.EMPTY, Bytes.EMPTY),
+                        range(READ, 1, "", "")));
+    }
+
+    @Test
+    void aLockNeedsBothTheRightsToReadAndToWriteItsKeys() {
+        Predicate<Privileges> locks = user -> user.coversLock(1, Bytes.utf8("a"));
+        Grant read = range(READ, 1, "a/", "a0");
+        Grant write = range(Right.WRITE, 1, "a/", "a0");
+        assertTrue(holds(locks, read, write));
+        assertFalse(holds(locks, read));
+        assertFalse(holds(locks, write));
+        assertFalse(holds(user -> locks.test(user.needingRightLock()), read, write));
+    }
+
+    @Test
+    void aTenantOwnsOnlyTheKeyspacesThatItMayReadAndWriteWhole() {
+        Accounts accounts =
+                TestAccounts.after(
+                        TestAccounts.with(
+                                range(READ, 3, "", ""),
+                                range(Right.WRITE, 3, "a", ""),
+                                range(Right.WRITE, 4, "", "")),
+                        new AccountChange.SetHome("ann", 2));
+        Privileges ann =
+                accounts.privileges(accounts.named("ann").orElseThrow().caller()).orElseThrow();
+        assertEquals(List.of(2), Stream.of(1, 2, 3, 4).filter(ann::owns).toList());
+        assertEquals(List.of(2, 3, 4), Stream.of(1, 2, 3, 4).filter(ann::names).toList());
+    }
+
+    @Test
     void adjacentGrantsJoinInAnyOrder() {
         assertTrue(
                 holds(
