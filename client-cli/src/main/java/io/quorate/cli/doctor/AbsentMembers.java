@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class AbsentMembers {
 
-    private static final String IF_NO_START =
+    static final String IF_NO_START =
             " If one does not stay up or answer, stop it, run 'kvd --inspect > FILE'"
                     + " with its usual flags, and ask again with --inspected FILE.";
 
@@ -92,50 +92,6 @@ final class AbsentMembers {
                 List.of(),
                 List.of(),
                 List.of(start, Restores.ofCluster(cluster).after(ONLY_IF_ALL_ARE_LOST)));
-    }
-
-    /**
-     * Advises starting all nodes if there are more unresponsive endpoints than known absent nodes.
-     * An extra endpoint may be a recently added member that the surviving members never heard of,
-     * and its disk may have writes that they lack.
-     */
-    static Optional<Step> startUnknownNodes(ClusterView cluster) {
-        Facts facts = cluster.facts;
-        List<String> silent =
-                facts.failures().stream()
-                        .filter(failure -> failure.kind() == Facts.Failure.Kind.SILENT)
-                        .map(Facts.Failure::address)
-                        .filter(facts.endpoints()::contains)
-                        .collect(Collectors.toCollection(ArrayList::new));
-        var absent = new TreeSet<>(Node.ids(cluster.nodes()));
-        absent.addAll(facts.gone());
-        facts.inspected().forEach(report -> absent.add(PartialFacts.idOf(report)));
-        facts.answers().stream()
-                .filter(answer -> answer.address().isPresent())
-                .map(Facts.Answer::id)
-                .forEach(absent::remove);
-        // If any endpoint is a member's advertised address, assume that the operator used
-        // advertised addresses throughout, and match the silent endpoints to members by address.
-        // Otherwise the endpoints may be aliases, so only compare the number of silent endpoints
-        // with the number of absent members.
-        if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
-                .isEmpty()) {
-            for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
-                silent.remove(node.address());
-                absent.remove(node.id());
-            }
-        }
-        if (silent.size() <= absent.size()) return Optional.empty();
-        return Optional.of(
-                Step.of(
-                        Step.Kind.START_MEMBERS,
-                        "The missing members do not explain all silent endpoints ("
-                                + String.join(", ", silent)
-                                + "). One may be a member that was added"
-                                + " last, with the newest data. Start all nodes that still have"
-                                + " their disks. Leave any other address out of --endpoints."
-                                + IF_NO_START,
-                        List.of(new Action.Start(Action.Start.ALL, List.of()))));
     }
 
     private static Optional<Finding> silent(

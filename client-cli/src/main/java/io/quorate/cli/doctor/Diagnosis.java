@@ -92,11 +92,19 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                 .anyMatch(step -> !step.losses().isEmpty());
     }
 
-    /** The first (best) of the alternative remedies for each fault, without duplicates. */
+    /**
+     * The best remedy for each fault, without duplicates. The advice to start more nodes is skipped
+     * if another remedy follows it, because the losses of that remedy matter if no node starts.
+     */
     private List<Step> firstSteps() {
         return findings.stream()
                 .filter(Finding::isFault)
-                .map(finding -> finding.steps().getFirst())
+                .map(
+                        finding ->
+                                finding.steps().stream()
+                                        .filter(step -> step.kind() != Step.Kind.START_MEMBERS)
+                                        .findFirst()
+                                        .orElse(finding.steps().getFirst()))
                 .distinct()
                 .toList();
     }

@@ -232,7 +232,7 @@ final class GroupState {
      * most up-to-date log first. Otherwise empty.
      */
     List<Node> formerHolders() {
-        if (!location.getLost() || location.getDeleting()) return List.of();
+        if (isFirst() || !hasNoCopy() || location.getDeleting()) return List.of();
         return servedBy(
                 cluster.in(Node.State.REMOVED).stream()
                         .filter(node -> node.facts().getRemoved())

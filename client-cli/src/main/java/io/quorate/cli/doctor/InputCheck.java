@@ -113,16 +113,19 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // If no log has any entries, accept the report even if its node is not a known member. The
-        // nodes then know only the initial members, and the report's node may have been added
-        // later.
+        // If all disks were wiped, no log has any entries, and the nodes know only the initial
+        // members. The report's node may have joined before the wipe, so accept its report.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();
         boolean isKnown =
                 cluster.node(id).isPresent() || cluster.status.getRemovedIdsList().contains(id);
-        return isKnown
-                ? Optional.empty()
-                : Optional.of(subject + " is of " + id + ", which is no member");
+        if (isKnown) return Optional.empty();
+        return Optional.of(
+                subject
+                        + " is of "
+                        + id
+                        + ", which is no member that the others know."
+                        + " If it was added last, it may have the newest data: start it, and ask again without the report");
     }
 }

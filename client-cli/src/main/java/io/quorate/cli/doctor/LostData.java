@@ -1,9 +1,7 @@
 package io.quorate.cli.doctor;
 
 import io.quorate.v1.DirectoryReport;
-import io.quorate.v1.Group;
 import io.quorate.v1.GroupReplicaFacts;
-import io.quorate.v1.Role;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,44 +66,37 @@ final class LostData {
                         ? Words.count(groups.size(), "partition") + " of '" + name + "'"
                         : "'" + name + "'";
         List<Step> steps = new ArrayList<>();
-        // 'keyspace recover' discards only stores with damaged files. It does not help if a replica
-        // is readable but has the wrong state: that needs a restore of the cluster.
-        if (groups.stream()
-                .allMatch(
-                        state ->
-                                state.where(replica -> !isDamagedOrNew(replica.getGroup()))
-                                        .isEmpty())) {
-            String rescue =
-                    damaged.isEmpty()
-                            ? ""
-                            : " To export the intact keys before, restart a member with"
-                                    + " --scrub-rate 0. An export stops at damage, so save the"
-                                    + " later keys by their --prefix, after another restart.";
-            Restores.ofKeyspace(cluster, group, recover(cluster, name))
-                    .ifPresent(step -> steps.add(step.withSummary(step.summary() + rescue)));
-            if (groups.stream().anyMatch(state -> !state.formerHolders().isEmpty())) {
-                boolean backupHasMore =
-                        group.formerHolders().stream()
-                                .limit(1)
-                                .flatMap(source -> source.replica(group.number()).stream())
-                                .anyMatch(replica -> Restores.changesBeyond(cluster, replica) > 0);
-                steps.add(backupHasMore ? steps.size() : 0, copyFromFormerHolders(cluster, groups));
-            }
-            String elsewhere = otherCopies(cluster, groups) + " " + Restores.hint(cluster, group);
-            steps.add(
-                    Step.of(
-                                    Step.Kind.RECOVER_KEYSPACE,
-                                    "Begin "
-                                            + what
-                                            + " again, empty."
-                                            + rescue
-                                            + elsewhere.stripTrailing(),
-                                    List.of(recover(cluster, name)))
-                            .losing(group.losses(Loss.Extent.ALL, 0))
-                            .tearing(partners(cluster, groups)));
-        } else {
-            steps.add(Restores.ofCluster(cluster));
+        boolean opensAgain =
+                groups.stream()
+                        .anyMatch(state -> !state.where(Survivors::servesAfterRestart).isEmpty());
+        String rescue =
+                opensAgain
+                        ? " To export the intact keys before, restart a member with"
+                                + " --scrub-rate 0. An export stops at damage, so save the"
+                                + " later keys by their --prefix, after another restart."
+                        : "";
+        Restores.ofKeyspace(cluster, group, recover(cluster, name)).ifPresent(steps::add);
+        if (groups.stream().anyMatch(state -> !state.formerHolders().isEmpty())) {
+            boolean backupHasMore =
+                    group.formerHolders().stream()
+                            .limit(1)
+                            .flatMap(source -> source.replica(group.number()).stream())
+                            .anyMatch(replica -> Restores.changesBeyond(cluster, replica) > 0);
+            steps.add(backupHasMore ? steps.size() : 0, copyFromFormerHolders(cluster, groups));
         }
+        steps.replaceAll(step -> step.withSummary(step.summary() + rescue));
+        String elsewhere = otherCopies(cluster, groups) + " " + Restores.hint(cluster, group);
+        steps.add(
+                Step.of(
+                                Step.Kind.RECOVER_KEYSPACE,
+                                "Begin "
+                                        + what
+                                        + " again, empty."
+                                        + rescue
+                                        + elsewhere.stripTrailing(),
+                                List.of(recover(cluster, name)))
+                        .losing(group.losses(Loss.Extent.ALL, 0))
+                        .tearing(partners(cluster, groups)));
         return new Finding(
                 Finding.Kind.LOST_GROUP,
                 damaged.isEmpty()
@@ -115,11 +106,6 @@ final class LostData {
                 damaged,
                 List.of(name),
                 steps);
-    }
-
-    private static boolean isDamagedOrNew(Group replica) {
-        return replica.getDamaged()
-                || (replica.getRole() == Role.OUTSIDER && replica.getAppliedIndex() == 0);
     }
 
     /**
@@ -158,13 +144,14 @@ final class LostData {
      */
     private static String otherCopies(ClusterView cluster, List<GroupState> groups) {
         var text = new StringBuilder();
-        List<Integer> lost =
-                groups.stream()
-                        .filter(group -> group.location.getLost())
-                        .map(GroupState::number)
-                        .toList();
+        List<Integer> lost = groups.stream().map(GroupState::number).toList();
         for (DirectoryReport report : cluster.facts.inspected()) {
-            if (report.getGroupsList().stream().anyMatch(group -> lost.contains(group.getGroup())))
+            if (cluster.node(PartialFacts.idOf(report)).filter(Node::isUp).isEmpty()
+                    && report.getGroupsList().stream()
+                            .anyMatch(
+                                    group ->
+                                            lost.contains(group.getGroup())
+                                                    && group.getStoreDamage().isEmpty()))
                 text.append(
                         " The disk of %s has a replica: first start that node, and ask again."
                                 .formatted(PartialFacts.idOf(report)));

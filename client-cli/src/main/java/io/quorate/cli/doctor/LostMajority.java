@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Finds the groups that cannot elect a leader, and ranks the ways to recover without their missing
@@ -37,17 +36,21 @@ final class LostMajority {
         if (stopped.isEmpty() && !cluster.first().hasNoCopy() && !hasOnlyEmptyMembers(cluster))
             return List.of();
         List<Step> ways = new LostMajority(cluster).ways();
-        Optional<Step> start = AbsentMembers.startUnknownNodes(cluster);
-        if (ways.isEmpty() && cluster.where(node -> node.is(Node.State.SILENT)).isEmpty())
+        var silent = SilentEndpoints.of(cluster);
+        if (ways.isEmpty() && cluster.where(node -> node.is(Node.State.SILENT)).isEmpty()) {
+            Optional<String> rescue = exportBeforeRestore(cluster);
+            Step restore = Restores.ofCluster(cluster);
             return List.of(
                     new Finding(
                             Finding.Kind.LOST_CLUSTER,
                             "No member is left from whose data the cluster can go on.",
-                            "Only a backup has the data.",
+                            rescue.isEmpty()
+                                    ? "Only a backup has the data."
+                                    : "No keyspace takes writes, and backups fail.",
                             Node.ids(cluster.nodes()),
                             ClusterView.keyspaces(cluster.groups, cluster.rings),
-                            Stream.concat(start.stream(), Stream.of(Restores.ofCluster(cluster)))
-                                    .toList()));
+                            silent.guard(List.of(rescue.map(restore::after).orElse(restore)))));
+        }
         List<String> keyspaces =
                 ClusterView.keyspaces(stopped.isEmpty() ? List.of(cluster.first()) : stopped);
         List<String> unable =
@@ -61,7 +64,6 @@ final class LostMajority {
         else if (ways.isEmpty()
                 || cluster.facts.backups().isPresent()
                 || hasMetDamageAgain(cluster)) steps.add(Restores.ofCluster(cluster));
-        start.ifPresent(steps::addFirst);
         return List.of(
                 new Finding(
                         Finding.Kind.LOST_MAJORITY,
@@ -73,7 +75,21 @@ final class LostMajority {
                                 + ".",
                         unable,
                         keyspaces,
-                        steps));
+                        silent.guard(steps)));
+    }
+
+    /**
+     * Advice to export what the running members still have, if their replicas of the metadata group
+     * (group 1) are corrupt. Such a store serves again after a restart, until the damage is read.
+     */
+    private static Optional<String> exportBeforeRestore(ClusterView cluster) {
+        List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
+        if (holders.isEmpty()) return Optional.empty();
+        return Optional.of(
+                ("First save the keys that are newer than the backup: copy the data directory of %s,"
+                                + " restart it with --scrub-rate 0, and run 'kvctl export FILE --keyspace NAME --stale'"
+                                + " against it for each keyspace. Import the files into the new cluster.")
+                        .formatted(holders.getFirst()));
     }
 
     /**
@@ -187,8 +203,7 @@ final class LostMajority {
                         .filter(LostMajority::isDamaged)
                         .allMatch(
                                 replica ->
-                                        replica.getGroup().getDamaged()
-                                                && !replica.getUnopened()
+                                        Survivors.servesAfterRestart(replica)
                                                 && replica.getGroup().getRole() != Role.MENDING);
     }
 
@@ -200,7 +215,11 @@ final class LostMajority {
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
                 && cluster.status.getClusterVersion() >= VERSION_WITH_SAFE_RECOVERY
-                && node.facts().getGroupsList().stream().anyMatch(GroupReplicaFacts::getCorrupt)
+                && hasCorruptOtherGroup(node);
+    }
+
+    private static boolean hasCorruptOtherGroup(Node node) {
+        return node.facts().getGroupsList().stream().anyMatch(GroupReplicaFacts::getCorrupt)
                 && node.replica(Groups.FIRST).filter(LostMajority::isDamaged).isEmpty();
     }
 
@@ -244,7 +263,7 @@ final class LostMajority {
                 && (!isPlaced
                         || (isLastWay
                                 && cluster.status.getClusterVersion() >= VERSION_WITH_SAFE_RECOVERY
-                                && (isLastAndDamaged(node)
+                                && (hasCorruptOtherGroup(node)
                                         || node.facts().getGroupsList().stream()
                                                 .anyMatch(Survivors::hasLostEntries))))
                 && node.facts().getStatus().getMembersCount() > 0

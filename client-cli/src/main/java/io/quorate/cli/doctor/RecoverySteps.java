@@ -38,7 +38,21 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         actions.addAll(Commands.stop(way.kept()));
         actions.add(new Action.Kvd(id, List.of("--sole-survivor")));
         actions.add(new Action.Start(id, List.of()));
-        return Step.of(way.kind(), "Go on with " + id + " alone." + consequences(), actions);
+        List<String> corrupt =
+                ClusterView.keyspaces(
+                        cluster.groups(
+                                group -> group.where(Survivors::servesAfterRestart).contains(id)));
+        String rescue =
+                corrupt.isEmpty()
+                        ? ""
+                        : " To save what is intact of %s, first restart %s with --scrub-rate 0, and try 'kvctl export FILE --keyspace NAME --stale'."
+                                .formatted(Words.keyspaces(corrupt), id);
+        return Step.of(
+                way.kind(), "Go on with " + id + " alone." + consequences() + rescue, actions);
+    }
+
+    private static boolean hasWrongRows(GroupReplicaFacts replica) {
+        return replica.getCorrupt() && !replica.getGroup().getDamaged();
     }
 
     private Step online() {
@@ -75,6 +89,13 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
+        // No checksum catches wrong rows, so only the scrub keeps a node from serving them.
+        for (Node node : way.kept()) {
+            if (node.facts().getGroupsList().stream().noneMatch(RecoverySteps::hasWrongRows))
+                continue;
+            actions.add(new Action.Stop(node.id()));
+            actions.add(new Action.Start(node.id(), List.of()));
+        }
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
             actions.add(commands.recover(keyspace, way.kept()));

@@ -38,7 +38,7 @@ record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, Lis
         SAVE_BACKUP
     }
 
-    /** A step that loses nothing. */
+    /** A step that loses no data. */
     static Step of(Kind kind, String summary, List<Action> actions) {
         return new Step(kind, summary, List.of(), List.of(), actions);
     }

@@ -287,6 +287,14 @@ final class Survivors {
         return replica != null && !replica.getCorrupt() && !hasLostEntries(replica);
     }
 
+    /**
+     * Whether a replica is corrupt, but would serve after a restart with {@code --scrub-rate 0},
+     * because its store opens and has no record of the corruption.
+     */
+    static boolean servesAfterRestart(GroupReplicaFacts replica) {
+        return replica.getCorrupt() && !replica.getUnopened() && !replica.getStaysQuarantined();
+    }
+
     static boolean hasLostEntries(GroupReplicaFacts replica) {
         return replica.getUnopened() || replica.getGroup().getRole() == Role.MENDING;
     }

@@ -1,9 +1,11 @@
 package io.quorate.cli.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.v1.DirectoryReport;
+import io.quorate.v1.Member;
 import io.quorate.v1.Role;
 import io.quorate.v1.StartObstacle;
 import io.quorate.v1.StartObstacleKind;
@@ -38,6 +40,43 @@ class LostMajorityTest {
         var cluster = new ClusterFacts("n1 n2 n3").stop("n2", "n3").withoutEndpoint("n2");
         assertEquals("placement recover n2 n3 | " + FIRST, cluster.firstStep("n2", "n3"));
         assertEquals("start all", cluster.unknownNode("n4").firstStep("n2", "n3"));
+    }
+
+    @Test
+    void anUnexplainedEndpointDoesNotHideWhatGivingUpAMajorityLoses() {
+        var cluster = new ClusterFacts("n1 n2 n3").stop("n1", "n2").unknownNode("n4");
+        assertEquals("doctor --gone n1,n2 | " + FIRST, cluster.steps().getLast());
+    }
+
+    @Test
+    void aRecoveryNamesTheSilentEndpointsThatItOnlyCounted() {
+        var cluster = new ClusterFacts("n1 n2 n3").stop("n1", "n2");
+        assertFalse(firstSummary(cluster, "n1", "n2").contains("assumes"));
+
+        cluster.listing("n1", Member.Builder::clearClientAddress);
+        cluster.withoutEndpoint("n1").unknownNode("n4");
+        String summary = firstSummary(cluster, "n1", "n2");
+        assertTrue(summary.contains("each silent endpoint (n4:7101) is one of n1."), summary);
+    }
+
+    @Test
+    void theKeysOfALastMemberWithACorruptFirstGroupAreExportedBeforeTheRestore() {
+        var cluster = new ClusterFacts("n1 n2 n3").group("orders").stop("n1", "n2").damage("n3", 1);
+        String summary = firstSummary(cluster, "n1", "n2");
+        assertTrue(summary.startsWith("First save the keys"), summary);
+    }
+
+    @Test
+    void aDamagedGroupIsRefilledFromARemovedMemberThatHasItsKeys() {
+        var cluster = new ClusterFacts("n1 n2").placed("orders", "n1").damage("n1", 2).remove("n2");
+        cluster.of("n2").setRemoved(true).setFence("n1 went on alone");
+        cluster.of("n2").addGroups(cluster.replica("n1", 2).clone().setCorrupt(false));
+        String summary = firstSummary(cluster);
+        assertTrue(summary.contains("the keys that are left on the removed n2"), summary);
+    }
+
+    private static String firstSummary(ClusterFacts cluster, String... gone) {
+        return Diagnosis.of(cluster.facts(gone)).findings().getFirst().steps().getFirst().summary();
     }
 
     @Test
@@ -279,10 +318,27 @@ class LostMajorityTest {
                 cluster.steps("n1", "n2"));
 
         // A replica that differs from its lost majority stays stopped.
-        cluster.replica("n3", 2).getGroupBuilder().setDamaged(false);
+        cluster.replica("n3", 2).setStaysQuarantined(true).getGroupBuilder().setDamaged(false);
         assertEquals(
                 "stop n3; n3 --sole-survivor; start n3 | " + FIRST + " orders=all",
                 cluster.firstStep("n1", "n2"));
+    }
+
+    @Test
+    void survivorsWithWrongRowsInDifferentGroupsRecoverTogetherAndScrubAgain() {
+        var cluster = new ClusterFacts("n1 n2 n3 n4").group("a").group("b").stop("n1", "n2");
+        cluster.replica("n3", 2).setCorrupt(true);
+        cluster.replica("n4", 3).setCorrupt(true);
+        String first = cluster.firstStep("n1", "n2");
+        assertEquals(
+                "stop n3; start n3 --scrub-rate 0; stop n4; start n4 --scrub-rate 0;"
+                        + " placement recover n1 n2; stop n3; start n3; stop n4; start n4",
+                first.replaceFirst(" \\|.*", ""));
+
+        cluster.replica("n3", 2).setStaysQuarantined(true);
+        cluster.replica("n4", 3).setStaysQuarantined(true);
+        first = cluster.firstStep("n1", "n2");
+        assertTrue(first.contains("--sole-survivor"), first);
     }
 
     @Test

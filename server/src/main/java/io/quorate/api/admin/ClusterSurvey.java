@@ -138,12 +138,15 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether none of these nodes has usable data of a group: at least one reports a damaged store,
-     * and all the others report that they have not joined the group yet.
+     * Whether none of these nodes has usable data of a group: at least one reports a damaged store
+     * or wrong rows, and all the others report that they have not joined the group yet.
      */
     boolean areAllDamaged(Set<NodeId> nodes, GroupId id) {
-        return !Collections.disjoint(nodes, where(id, Group::getDamaged))
-                && where(id, group -> group.getDamaged() || isEmpty(group)).containsAll(nodes);
+        SortedSet<NodeId> unusable =
+                where(response -> response.getCorruptGroupsList().contains(id.value()));
+        if (Collections.disjoint(nodes, unusable)) return false;
+        unusable.addAll(where(id, ClusterSurvey::isEmpty));
+        return unusable.containsAll(nodes);
     }
 
     /**

@@ -107,6 +107,10 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
                 .setDigest(ByteString.copyFrom(state.digest().encode().toArray()))
                 .setEpoch(engine.members().epoch())
                 .setCorrupt(condition.isCorrupt())
+                .setStaysQuarantined(
+                        state.isJustCompared()
+                                && state.digestVerdict() instanceof DigestVerdict.Corrupt verdict
+                                && verdict.nodes().contains(group.self()))
                 .setUnopened(condition.isDormant())
                 .setBehind(
                         condition.health() == ReplicaHealth.BEHIND

@@ -40,8 +40,9 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
         var headers = new ResponseHeaders(peers.self());
         var response = ListGroupsResponse.newBuilder().setHeader(first.header(headers));
         for (ServedGroup group : groups) {
-            if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
-                response.addGroups(describe(group, first.engineView().members()));
+            if (localGroups.directory().hasEnded(group.id()) || !permit.sees(group.id())) continue;
+            response.addGroups(describe(group, first.engineView().members()));
+            if (group.condition().get().isCorrupt()) response.addCorruptGroups(group.id().value());
         }
         // Group 1's store is shared, so its size would reveal how much other users store. Hide the
         // size from a tenant (a user with its own default keyspace and no OBSERVE right).

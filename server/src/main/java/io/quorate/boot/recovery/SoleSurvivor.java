@@ -138,6 +138,10 @@ public final class SoleSurvivor {
                             + " two clusters");
         if (!affected.isEmpty()) announce.accept(headline(before));
         losses.lines().forEach(line -> announce.accept("  " + line));
+        for (String keyspace : replicas.corrupt)
+            announce.accept(
+                    "The store of %s is corrupt, and stops again when the scrub finds that. To export its keys, start with --scrub-rate 0"
+                            .formatted(keyspace));
         for (var replica : replicas.diverged.entrySet())
             announce.accept(
                     "The diverged store of %s is kept in %s. Delete it when you no longer need it"

@@ -60,11 +60,16 @@ final class SurvivorReplicas {
     /** The keyspaces whose stores are too damaged to open. */
     final List<String> unopened = new ArrayList<>();
 
+    /**
+     * The keyspaces whose stores open, but have a wrong checksum or wrong rows. Reading a whole
+     * store takes long, so this is known only where {@link #checkPlacement} needs it.
+     */
+    final List<String> corrupt = new ArrayList<>();
+
     /** The keyspaces in which the node had no vote yet. */
     final List<String> notJoined = new ArrayList<>();
 
     private final NodeStorage storage;
-    private boolean hasCorruptStore;
 
     private SurvivorReplicas(KvdConfig config, NodeStorage storage) {
         this.storage = storage;
@@ -103,7 +108,6 @@ final class SurvivorReplicas {
         KeyspaceLocation location = replica.location();
         String keyspace = location.keyspace().name();
         if (opened.directories().wasUnopened()) {
-            hasCorruptStore = true;
             unopened.add(keyspace);
             return;
         }
@@ -114,8 +118,7 @@ final class SurvivorReplicas {
                                 opened.state(),
                                 opened.directories().initialSnapshotIndex());
         if (hasDiverged) diverged.put(replica.log(), keyspace);
-        // Reading a whole store takes long, and only checkPlacement needs the answer.
-        hasCorruptStore = hasCorruptStore || hasDiverged || (usesPlacement() && isCorrupt(opened));
+        else if (usesPlacement() && isCorrupt(opened)) corrupt.add(keyspace);
         var log = new GroupLog(replica.log(), engine, opened.recovered());
         boolean isLost = hasDiverged || hasLostAllEntries(replica, log);
         if (isLost) lost.add(location.group());
@@ -200,9 +203,11 @@ final class SurvivorReplicas {
                     "this node is already the only member: start it as usual. If a placed"
                             + " group then has no leader, run 'kvctl placement recover'");
         }
-        if ((first.hasHole() || hasCorruptStore) && recordsLosses) return;
+        boolean isIntact = unopened.isEmpty() && diverged.isEmpty() && corrupt.isEmpty();
+        if ((first.hasHole() || !isIntact) && recordsLosses) return;
         throw new StartupException(
                 "the cluster uses placement, and the replicas on other nodes would be lost: start"
-                        + " all members that are left, and run 'kvctl placement recover'");
+                        + " all members that are left, and run 'kvctl placement recover'. If that"
+                        + " is refused, ask 'kvctl doctor'");
     }
 }

@@ -81,6 +81,16 @@ final class ClusterSurveyTest {
     }
 
     @Test
+    void aGroupIsDamagedEverywhereOnlyIfEachHolderIsCorruptOrEmpty() {
+        ListGroupsResponse corrupt = at(7, 0).addCorruptGroups(1).build();
+        var survey = new ClusterSurvey(Map.of(N1, corrupt, N2, at(7, 0).build()), Set.of());
+        assertTrue(survey.areAllDamaged(Set.of(N1), GroupId.FIRST));
+        assertFalse(survey.areAllDamaged(Set.of(N1, N2), GroupId.FIRST));
+        assertFalse(survey.areAllDamaged(Set.of(N1, N3), GroupId.FIRST));
+        assertFalse(survey.areAllDamaged(Set.of(N1), new GroupId(2)));
+    }
+
+    @Test
     void aMemberThatCannotWriteCountsNowhere() {
         ListGroupsResponse well = at(7, 0).addServingRings(RING.value()).build();
         ListGroupsResponse full = well.toBuilder().setCannotWrite(true).build();

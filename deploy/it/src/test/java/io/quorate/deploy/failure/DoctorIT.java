@@ -246,7 +246,13 @@ class DoctorIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, DIVERGED", "true, WRONG_CHECKSUM", "true, WRONG_ROWS", "false, DIVERGED"})
+    @CsvSource({
+        "true, DIVERGED",
+        "true, WRONG_CHECKSUM",
+        "true, WRONG_ROWS",
+        "false, DIVERGED",
+        "false, WRONG_ROWS"
+    })
     void theLastSurvivorKeepsItsOtherKeyspacesIfAReplicaIsCorrupt(
             boolean isPlaced, Corruption corruption) throws Exception {
         // At this rate, no snapshot repairs the replica before the others are lost.
@@ -280,7 +286,7 @@ class DoctorIT {
                 case DIVERGED -> RowCorruptor.diverge(last, 2);
                 case WRONG_CHECKSUM -> flipBitOfLargeValue(last.dataDir().resolve("groups/2"));
                 case WRONG_ROWS -> {
-                    RowCorruptor.flipDigest(last, 2);
+                    RowCorruptor.flipRow(last, 2);
                     KvdNode.killAtOnce(others);
                 }
             }

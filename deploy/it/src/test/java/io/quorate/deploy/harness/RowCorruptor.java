@@ -46,6 +46,11 @@ public final class RowCorruptor {
         flip(node.dataDir().resolve("groups/" + group), "default", "d"::equals);
     }
 
+    /** Flips the last byte of a group's first live row. */
+    public static void flipRow(KvdNode node, int group) throws IOException, RocksDBException {
+        flip(node.dataDir().resolve("groups/" + group), "latest", _ -> true);
+    }
+
     /** Changes a group's first value, and deletes the digest, so that no scrub finds the change. */
     public static void diverge(KvdNode node, int group) throws IOException, RocksDBException {
         edit(

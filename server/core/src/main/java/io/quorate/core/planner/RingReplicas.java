@@ -82,9 +82,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Whether to cancel the ring's running move: it empties a node that is draining or in another site, and a destination node has
-     * been down too long, is draining, or has a full disk. A move can be cancelled only while all
-     * old replicas still exist.
+     * Whether to cancel the ring's running move: it empties a node that is draining or in another
+     * site, and a destination node has been down too long, is draining, or has a full disk. A move
+     * can be cancelled only while all old replicas still exist.
      */
     private boolean mustCancel() {
         var move = RingMove.of(ring);

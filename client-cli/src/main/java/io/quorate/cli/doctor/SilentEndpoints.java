@@ -1,0 +1,77 @@
+package io.quorate.cli.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The endpoints that do not answer, and that are not the known address of a member. One of them may
+ * be a recently added member that the surviving members never heard of, and its disk may have
+ * writes that they lack.
+ *
+ * @param candidates the absent nodes to which these addresses may belong
+ */
+record SilentEndpoints(List<String> addresses, List<String> candidates) {
+
+    static SilentEndpoints of(ClusterView cluster) {
+        Facts facts = cluster.facts;
+        List<String> silent = new ArrayList<>(facts.endpoints());
+        silent.retainAll(
+                facts.failures().stream()
+                        .filter(failure -> failure.kind() == Facts.Failure.Kind.SILENT)
+                        .map(Facts.Failure::address)
+                        .toList());
+        var absent = new TreeSet<>(Node.ids(cluster.nodes()));
+        absent.addAll(facts.gone());
+        facts.inspected().forEach(report -> absent.add(PartialFacts.idOf(report)));
+        facts.answers().stream()
+                .filter(answer -> answer.address().isPresent())
+                .map(Facts.Answer::id)
+                .forEach(absent::remove);
+        // An operator who names one member by its advertised address names the others so too. Then
+        // a member with a known address explains only that address. Otherwise the endpoints may be
+        // other names of the members, and only their number can be compared.
+        if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
+                .isEmpty()) {
+            for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
+                silent.removeIf(node.address()::equals);
+                absent.remove(node.id());
+            }
+        }
+        return new SilentEndpoints(silent, List.copyOf(absent));
+    }
+
+    /**
+     * Guards the steps that give up the absent members. If there are more addresses than
+     * candidates, adds a first step that starts all nodes. Otherwise each step that loses data says
+     * whose addresses the doctor assumes them to be.
+     */
+    List<Step> guard(List<Step> steps) {
+        if (addresses.isEmpty()) return steps;
+        if (addresses.size() > candidates.size())
+            return Stream.concat(Stream.of(startAll()), steps.stream()).toList();
+        String caution =
+                " The doctor assumes that each silent endpoint (%s) is one of %s. If one is another node, start it first."
+                        .formatted(String.join(", ", addresses), String.join(", ", candidates));
+        return steps.stream()
+                .map(
+                        step ->
+                                step.losses().isEmpty()
+                                        ? step
+                                        : step.withSummary(step.summary() + caution))
+                .toList();
+    }
+
+    private Step startAll() {
+        return Step.of(
+                Step.Kind.START_MEMBERS,
+                "The missing members do not explain all silent endpoints ("
+                        + String.join(", ", addresses)
+                        + "). One may be a member that was added last, with the newest data."
+                        + " Start all nodes that still have their disks. Leave any other address"
+                        + " out of --endpoints."
+                        + AbsentMembers.IF_NO_START,
+                List.of(new Action.Start(Action.Start.ALL, List.of())));
+    }
+}
