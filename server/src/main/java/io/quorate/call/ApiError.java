@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public enum ApiError {
     // Errors about the leader, or the state of a member.
-    NOT_LEADER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409, EtcdError.NO_LEADER),
+    NOT_LEADER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
     NO_LEADER(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503, EtcdError.NO_LEADER),
     NOT_CONFIRMED(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
     SHUTTING_DOWN(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),

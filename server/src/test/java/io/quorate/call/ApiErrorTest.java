@@ -24,6 +24,14 @@ final class ApiErrorTest {
     }
 
     @Test
+    void httpClientsAreToldToRepeatWhatEtcdsClientsRepeatForLackOfALeader() {
+        for (ApiError error : ApiError.values()) {
+            if (error.etcd().equals(Optional.of(EtcdError.NO_LEADER)))
+                assertEquals(503, error.httpStatus(), error.name());
+        }
+    }
+
+    @Test
     void everyRefusalOfARingHasARow() {
         for (RingReply.Reason reason : RingReply.Reason.values())
             assertEquals(reason.name(), ApiError.valueOf(reason.name()).name());
