@@ -63,7 +63,7 @@ record RingRecovery(GroupContext context, ServedGroup first) {
                     ClusterVersion.neededFor("the recovery of incomplete replicas", version)
                             + "; not done");
         }
-        propose(acceptsLoss ? commands : List.of(), response, call);
+        propose(acceptsLoss ? commands : List.of(), 0, response, call);
     }
 
     private static List<NodeId> absent(List<NodeId> nodes, Set<NodeId> up) {
@@ -86,11 +86,13 @@ record RingRecovery(GroupContext context, ServedGroup first) {
         return commands;
     }
 
+    /** Proposes the commands one at a time, starting at {@code index}, and then responds. */
     private void propose(
             List<Command> commands,
+            int index,
             RecoverKeyspaceResponse.Builder response,
             StreamObserver<RecoverKeyspaceResponse> call) {
-        if (commands.isEmpty()) {
+        if (index == commands.size()) {
             response.setHeader(context.headers().ofChange(first.position()));
             Responses.send(call, response.build());
             return;
@@ -99,18 +101,17 @@ record RingRecovery(GroupContext context, ServedGroup first) {
                 new WriteCallback() {
                     @Override
                     public void done(Outcome outcome, ReplicaPosition position) {
-                        propose(commands.subList(1, commands.size()), response, call);
+                        propose(commands, index + 1, response, call);
                     }
 
                     @Override
                     public void failed(Failure failure) {
-                        boolean hasGivenUpSome = commands.size() < response.getGivenUpCount();
-                        var partly = new Failure.OutcomeUnknown("only some replicas are given up");
-                        Responses.fail(
-                                call, context.failures().of(hasGivenUpSome ? partly : failure));
+                        var partly =
+                                new Failure.OutcomeUnknown("only a part of the recovery is done");
+                        Responses.fail(call, context.failures().of(index == 0 ? failure : partly));
                     }
                 };
         first.mailbox()
-                .post(new ReplicaInput.Write(CommandCodec.encode(commands.getFirst()), next));
+                .post(new ReplicaInput.Write(CommandCodec.encode(commands.get(index)), next));
     }
 }
