@@ -48,7 +48,8 @@ final class JoinCommandLine {
                 "kvd --id %s --join %s --peer-listen %s --client-listen %s"
                         .formatted(name, join, peer, new Address(peer.host(), port));
         if (others.stream().noneMatch(member -> isOnSameHost(peer, member))) return command;
-        return command + " --http-listen 127.0.0.1:" + (port + HTTP_DISTANCE) % PORT_MAX;
+        int http = port + HTTP_DISTANCE <= PORT_MAX ? port + HTTP_DISTANCE : port - HTTP_DISTANCE;
+        return command + " --http-listen 127.0.0.1:" + http;
     }
 
     /**

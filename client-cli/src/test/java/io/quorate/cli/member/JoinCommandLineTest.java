@@ -34,6 +34,14 @@ final class JoinCommandLineTest {
     }
 
     @Test
+    void aHighClientPortGetsItsHttpPortBelow() {
+        assertEquals(
+                "kvd --id n4 --join 127.0.0.1:65401 --peer-listen 127.0.0.1:65504"
+                        + " --client-listen 127.0.0.1:65404 --http-listen 127.0.0.1:65204",
+                command("127.0.0.1:65504", member("n1", "127.0.0.1:65501", "127.0.0.1:65401")));
+    }
+
+    @Test
     void besideAnotherMemberItGetsPortsOfItsOwn() {
         assertEquals(
                 "kvd --id n4 --join 127.0.0.1:7101,127.0.0.1:7104 --peer-listen 127.0.0.1:7204"
