@@ -126,6 +126,7 @@ final class InputCheck {
                         + " is of "
                         + id
                         + ", which is no member that the others know."
-                        + " If it was added last, it may have the newest data: start it, and ask again without the report");
+                        + " If it was added last, it may have the newest data: start it, and ask"
+                        + " again without the report");
     }
 }

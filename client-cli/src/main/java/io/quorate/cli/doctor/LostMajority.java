@@ -86,9 +86,10 @@ final class LostMajority {
         List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
         if (holders.isEmpty()) return Optional.empty();
         return Optional.of(
-                ("First save the keys that are newer than the backup: copy the data directory of %s,"
-                                + " restart it with --scrub-rate 0, and run 'kvctl export FILE --keyspace NAME --stale'"
-                                + " against it for each keyspace. Import the files into the new cluster.")
+                ("First save the keys that are newer than the backup: copy the data directory"
+                                + " of %s, restart it with --scrub-rate 0, and run 'kvctl export"
+                                + " FILE --keyspace NAME --stale' against it for each keyspace."
+                                + " Import the files into the new cluster.")
                         .formatted(holders.getFirst()));
     }
 

@@ -45,7 +45,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         String rescue =
                 corrupt.isEmpty()
                         ? ""
-                        : " To save what is intact of %s, first restart %s with --scrub-rate 0, and try 'kvctl export FILE --keyspace NAME --stale'."
+                        : (" To save what is intact of %s, first restart %s"
+                                        + " with --scrub-rate 0, and try 'kvctl export"
+                                        + " FILE --keyspace NAME --stale'.")
                                 .formatted(Words.keyspaces(corrupt), id);
         return Step.of(
                 way.kind(), "Go on with " + id + " alone." + consequences() + rescue, actions);

@@ -52,7 +52,8 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
         if (addresses.size() > candidates.size())
             return Stream.concat(Stream.of(startAll()), steps.stream()).toList();
         String caution =
-                " The doctor assumes that each silent endpoint (%s) is one of %s. If one is another node, start it first."
+                (" The doctor assumes that each silent endpoint (%s) is one of %s."
+                                + " If one is another node, start it first.")
                         .formatted(String.join(", ", addresses), String.join(", ", candidates));
         return steps.stream()
                 .map(

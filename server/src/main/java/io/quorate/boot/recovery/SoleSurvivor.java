@@ -140,7 +140,8 @@ public final class SoleSurvivor {
         losses.lines().forEach(line -> announce.accept("  " + line));
         for (String keyspace : replicas.corrupt)
             announce.accept(
-                    "The store of %s is corrupt, and stops again when the scrub finds that. To export its keys, start with --scrub-rate 0"
+                    ("The store of %s is corrupt, and stops again when the scrub finds that."
+                                    + " To export its keys, start with --scrub-rate 0")
                             .formatted(keyspace));
         for (var replica : replicas.diverged.entrySet())
             announce.accept(
