@@ -53,7 +53,7 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
                                         first.mailbox().status(), first.state(), first.position()))
                         .setDirectory(describe(directory, first.state()));
         for (ServedGroup group : local.groups().get()) {
-            if (!directory.hasEnded(group.id()))
+            if (!directory.hasEnded(group.id()) && (facts.getRemoved() || !hasMovedAway(group)))
                 facts.addGroups(describe(group, first.engineView().members()));
         }
         local.rings().get().forEach(ring -> describe(ring).ifPresent(facts::addRings));
@@ -69,6 +69,20 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
             facts.addHistories(history.id());
         }
         Responses.send(responses, facts.build());
+    }
+
+    /**
+     * Whether a move has taken this node's replica of a group. The node deletes such a replica in a
+     * moment, and no recovery can go on from it.
+     */
+    private boolean hasMovedAway(ServedGroup group) {
+        return local.directory()
+                .find(group.id())
+                .filter(
+                        location ->
+                                !location.isLost()
+                                        && location.replicaOn(group.self().node()).isEmpty())
+                .isPresent();
     }
 
     private MemberFacts.Builder ofNode() {
