@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -110,8 +109,12 @@ final class InterceptorsTest extends ClientCases {
     void aCallWhoseInterceptorThrowsFails() {
         for (ClientInterceptor broken : List.of(new Throwing(), new ThrowingLater())) {
             KvClient client = client(Duration.ofMillis(300), broken);
-            var put = assertThrows(KvException.class, () -> client.put(KEY, VALUE));
-            assertTrue(put.facts().contains("on purpose"), put::facts);
+            // On a slow machine, a call can time out before it has reached the interceptor.
+            await(
+                    () ->
+                            assertThrows(KvException.class, () -> client.put(KEY, VALUE))
+                                    .facts()
+                                    .contains("on purpose"));
             assertThrows(NotDoneException.class, () -> client.get(KEY));
             var gets = Collections.nCopies(100, KEY).stream().map(client::getAsync).toList();
             for (var get : gets) assertThrows(Exception.class, get::join);
