@@ -40,7 +40,7 @@ record Divisions(ClusterView cluster, GroupState group) {
         else if (states.stream().anyMatch(this::isMajority))
             steps = List.of(Step.waiting("Most voters agree now. Wait until they compare again."));
         else steps = states.stream().map(this::choose).toList();
-        if (!steps.isEmpty() && states.stream().anyMatch(this::mayStillChange)) {
+        if (!steps.isEmpty() && group.holders().stream().anyMatch(this::isCatchingUp)) {
             steps = new ArrayList<>(steps);
             steps.addFirst(
                     Step.waiting(
@@ -90,30 +90,25 @@ record Divisions(ClusterView cluster, GroupState group) {
     }
 
     /**
-     * Whether the replicas {@code ids}, which share one state hash, may differ from the other
-     * replicas only because they have yet to apply the last log entries.
+     * Whether a member's replica has yet to apply entries that the leader's log still holds, and
+     * may then agree with another replica. A replica that needs a snapshot does not catch up: no
+     * snapshot is sent until the operator has chosen which of the diverged states to keep.
      */
-    private boolean mayStillChange(List<String> ids) {
-        long last =
-                group.replicas().values().stream()
-                        .mapToLong(replica -> replica.getGroup().getAppliedIndex())
-                        .max()
-                        .orElseThrow();
-        long term =
-                group.replicas().values().stream()
-                        .mapToLong(GroupReplicaFacts::getLastTerm)
-                        .max()
-                        .orElseThrow();
-        // Require an entry of the latest term. A replica without one may be waiting for a snapshot,
-        // and then cannot catch up: no snapshot is sent until the operator has chosen which of the
-        // diverged states to keep.
-        return ids.stream()
-                .map(group.replicas()::get)
-                .allMatch(
-                        replica ->
-                                replica.getGroup().getAppliedIndex() < last
-                                        && replica.getLastTerm() == term
-                                        && !group.isBehind(replica));
+    private boolean isCatchingUp(String id) {
+        Optional<GroupReplicaFacts> leader = group.leader().map(group.replicas()::get);
+        // A member that has not opened its replica yet begins with an empty log.
+        GroupReplicaFacts replica =
+                group.replicas().getOrDefault(id, GroupReplicaFacts.getDefaultInstance());
+        boolean replicates = cluster.node(id).filter(Node::replicates).isPresent();
+        if (leader.isEmpty() || !replicates || replica.getCorrupt()) return false;
+        long applied = replica.getGroup().getAppliedIndex();
+        // Only a log that ends in the leader's term is known to match the leader's log.
+        long matching =
+                replica.getLastTerm() == leader.get().getLastTerm()
+                        ? replica.getLastIndex()
+                        : applied;
+        return applied < leader.get().getGroup().getAppliedIndex()
+                && matching + 1 >= leader.get().getFirstIndex();
     }
 
     private boolean isMajority(List<String> ids) {

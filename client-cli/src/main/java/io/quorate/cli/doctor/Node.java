@@ -78,6 +78,11 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
         return isMember() && listing.getNext() != Standing.STANDING_GONE;
     }
 
+    /** Whether this node runs, stays a member, and takes entries from the leaders. */
+    boolean replicates() {
+        return is(State.UP) && stays() && !facts().getFrozen();
+    }
+
     Optional<GroupReplicaFacts> replica(int group) {
         return facts.getGroupsList().stream()
                 .filter(replica -> replica.getGroup().getNumber() == group)

@@ -4,6 +4,7 @@ import io.quorate.v1.GroupReplicaFacts;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Builds the step, with all its commands, that continues a cluster with a chosen set of surviving
@@ -57,6 +58,17 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         return replica.getCorrupt() && !replica.getGroup().getDamaged();
     }
 
+    /** Restarts, with these flags, each survivor that has such a replica. */
+    private List<Action> restarts(Predicate<GroupReplicaFacts> needsRestart, String... flags) {
+        List<Action> actions = new ArrayList<>();
+        for (Node node : way.kept()) {
+            if (node.facts().getGroupsList().stream().noneMatch(needsRestart)) continue;
+            actions.add(new Action.Stop(node.id()));
+            actions.add(new Action.Start(node.id(), List.of(flags)));
+        }
+        return actions;
+    }
+
     private Step online() {
         List<Action> actions = new ArrayList<>();
         List<String> emptied =
@@ -72,12 +84,7 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
             actions.add(commands.export(ring, cluster.where(Node::isUp), ring.serving().size()));
         List<Node> stopped = leftOut().stream().filter(node -> !way.keepsRunning(node)).toList();
         actions.addAll(Commands.stop(stopped));
-        for (Node node : way.kept()) {
-            if (node.facts().getGroupsList().stream().noneMatch(GroupReplicaFacts::getCorrupt))
-                continue;
-            actions.add(new Action.Stop(node.id()));
-            actions.add(new Action.Start(node.id(), List.of("--scrub-rate", "0")));
-        }
+        actions.addAll(restarts(GroupReplicaFacts::getCorrupt, "--scrub-rate", "0"));
         boolean promotes = way.kind() == Step.Kind.PROMOTE_SITE;
         List<String> words =
                 new ArrayList<>(
@@ -92,12 +99,7 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
         // No checksum catches wrong rows, so only the scrub keeps a node from serving them.
-        for (Node node : way.kept()) {
-            if (node.facts().getGroupsList().stream().noneMatch(RecoverySteps::hasWrongRows))
-                continue;
-            actions.add(new Action.Stop(node.id()));
-            actions.add(new Action.Start(node.id(), List.of()));
-        }
+        actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
             actions.add(commands.recover(keyspace, way.kept()));

@@ -159,15 +159,9 @@ final class Repairs {
     }
 
     private List<String> behind(GroupState group) {
-        List<Node> members =
-                cluster.where(
-                        node ->
-                                node.is(Node.State.UP)
-                                        && node.stays()
-                                        && !node.facts().getFrozen());
         Predicate<GroupReplicaFacts> lags =
                 replica -> !replica.getCorrupt() && group.isBehind(replica);
-        return members.stream()
+        return cluster.where(Node::replicates).stream()
                 .filter(node -> node.replica(group.number()).stream().allMatch(lags))
                 .map(Node::id)
                 .filter(group.holders()::contains)

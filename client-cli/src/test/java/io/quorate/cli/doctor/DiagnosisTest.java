@@ -370,6 +370,23 @@ class DiagnosisTest {
     }
 
     @Test
+    void aDivisionWaitsForANewReplicaOnlyIfItNeedsNoSnapshot() {
+        for (String id : List.of("n1", "n2"))
+            three.replica(id, 1).setDivided(true).setDigest(ByteString.copyFromUtf8(id));
+        three.replica("n1", 1).setFirstIndex(1);
+        var added = three.replica("n3", 1).setLastTerm(0).setLastIndex(0).setBehind(true);
+        added.getGroupBuilder().setAppliedIndex(0).setRevision(0);
+        assertEquals("wait", three.firstStep());
+        added.setLastTerm(1).setLastIndex(40).getGroupBuilder().setAppliedIndex(30);
+        three.replica("n1", 1).setFirstIndex(31);
+        assertEquals("wait", three.firstStep());
+        three.replica("n1", 1).setFirstIndex(32);
+        assertTrue(three.firstStep().startsWith("transfer-leader n1"), three.firstStep());
+        added.setLastTerm(2);
+        assertEquals("wait", three.firstStep());
+    }
+
+    @Test
     void aMoveOutOfADivisionWaitsUntilTheLeaderKnowsThatItsTargetHasSpace() {
         three.placed("orders", "n1", "n2");
         for (String id : List.of("n1", "n2"))

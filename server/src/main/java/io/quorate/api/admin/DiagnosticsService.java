@@ -116,6 +116,7 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
         ServedGroup.Condition condition = group.condition().get();
         return GroupReplicaFacts.newBuilder()
                 .setGroup(groups.describe(group, cluster))
+                .setFirstIndex(group.journal().get().firstIndex())
                 .setLastTerm(engine.lastTerm())
                 .setLastIndex(engine.lastIndex())
                 .setDigest(ByteString.copyFrom(state.digest().encode().toArray()))

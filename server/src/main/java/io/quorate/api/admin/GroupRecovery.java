@@ -8,8 +8,6 @@ import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.CommandCodec;
-import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.LostGroups;
 import io.quorate.core.engine.GroupId;
@@ -19,11 +17,6 @@ import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.planner.InitialReplicas;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.table.LineageTable;
-import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
-import io.quorate.replica.api.WriteCallback;
-import io.quorate.transport.Responses;
 import io.quorate.v1.RecoverKeyspaceResponse;
 
 import java.util.ArrayList;
@@ -83,7 +76,9 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         if (home.isDeleting() && lost.isEmpty()) throw KeyspaceErrors.deleted();
         awaited.removeIf(node -> survey.responders().contains(node) || cluster.isRemoved(node));
         response.addAllAwaited(GroupsService.names(awaited));
-        propose(acceptsLoss ? plan(lost) : List.of(), 0, response, call);
+        List<PlacementChange> changes = acceptsLoss ? plan(lost) : List.of();
+        var commands = changes.stream().map(Command.ChangePlacement::new).toList();
+        new RecoveryProposer(context, first, commands, this::isInEffect).run(response, call);
     }
 
     private Members cluster() {
@@ -180,45 +175,13 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return hasAllMarks ? mark : Math.max(mark, LostGroups.assumedMark(lost, state.epoch()));
     }
 
-    /**
-     * Proposes the changes one at a time, starting at {@code index}, and then responds. A change
-     * that has become stale by the time it is applied has no effect, and the call fails.
-     */
-    private void propose(
-            List<PlacementChange> changes,
-            int index,
-            RecoverKeyspaceResponse.Builder response,
-            StreamObserver<RecoverKeyspaceResponse> call) {
-        if (index == changes.size()) {
-            response.setHeader(context.headers().ofChange(first.position()));
-            Responses.send(call, response.build());
-            return;
-        }
-        PlacementChange change = changes.get(index);
-        var next =
-                new WriteCallback() {
-                    @Override
-                    public void done(Outcome outcome, ReplicaPosition position) {
-                        if (isInEffect(change)) propose(changes, index + 1, response, call);
-                        else failed(new Failure.ChangeInProgress());
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        var partly =
-                                new Failure.OutcomeUnknown("only some groups have begun again");
-                        Responses.fail(call, context.failures().of(index == 0 ? failure : partly));
-                    }
-                };
-        var command = new Command.ChangePlacement(change);
-        first.mailbox().post(new ReplicaInput.Write(CommandCodec.encode(command), next));
-    }
-
-    private boolean isInEffect(PlacementChange change) {
-        return switch (change) {
-            case PlacementChange.MarkLost mark -> isLost(mark.group());
-            case PlacementChange.Recreate recreate -> !isLost(recreate.group());
-            case PlacementChange _ -> true;
+    /** A change that has become stale by the time it is applied has no effect. */
+    private boolean isInEffect(Command command) {
+        return switch (command) {
+            case Command.ChangePlacement(PlacementChange.MarkLost mark) -> isLost(mark.group());
+            case Command.ChangePlacement(PlacementChange.Recreate recreate) ->
+                    !isLost(recreate.group());
+            case Command _ -> true;
         };
     }
 

@@ -8,14 +8,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.CommandCodec;
-import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.KeyspaceLocation;
-import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
-import io.quorate.replica.api.WriteCallback;
-import io.quorate.transport.Responses;
 import io.quorate.v1.RecoverKeyspaceResponse;
 
 import java.util.ArrayList;
@@ -63,7 +56,8 @@ record RingRecovery(GroupContext context, ServedGroup first) {
                     ClusterVersion.neededFor("the recovery of incomplete replicas", version)
                             + "; not done");
         }
-        propose(acceptsLoss ? commands : List.of(), 0, response, call);
+        new RecoveryProposer(context, first, acceptsLoss ? commands : List.of(), _ -> true)
+                .run(response, call);
     }
 
     private static List<NodeId> absent(List<NodeId> nodes, Set<NodeId> up) {
@@ -84,34 +78,5 @@ record RingRecovery(GroupContext context, ServedGroup first) {
             commands.add(new Command.ChangeRing(home.group(), new RingChange.Left(seat)));
         }
         return commands;
-    }
-
-    /** Proposes the commands one at a time, starting at {@code index}, and then responds. */
-    private void propose(
-            List<Command> commands,
-            int index,
-            RecoverKeyspaceResponse.Builder response,
-            StreamObserver<RecoverKeyspaceResponse> call) {
-        if (index == commands.size()) {
-            response.setHeader(context.headers().ofChange(first.position()));
-            Responses.send(call, response.build());
-            return;
-        }
-        var next =
-                new WriteCallback() {
-                    @Override
-                    public void done(Outcome outcome, ReplicaPosition position) {
-                        propose(commands, index + 1, response, call);
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        var partly =
-                                new Failure.OutcomeUnknown("only a part of the recovery is done");
-                        Responses.fail(call, context.failures().of(index == 0 ? failure : partly));
-                    }
-                };
-        first.mailbox()
-                .post(new ReplicaInput.Write(CommandCodec.encode(commands.get(index)), next));
     }
 }

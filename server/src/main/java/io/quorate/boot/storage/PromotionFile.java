@@ -52,7 +52,8 @@ public final class PromotionFile {
     public static void finishPrepared(Path dataDir, Members inJournal) throws IOException {
         Path prepared = dataDir.resolve(PREPARED);
         if (Files.notExists(prepared)) return;
-        PromotionPlan plan = read(dataDir, PREPARED).plan().orElseThrow();
+        PromotionPlan plan =
+                read(dataDir, PREPARED).plan().orElseThrow(() -> corrupt(dataDir, PREPARED));
         if (plan.epoch() == inJournal.epoch() && plan.members().ids().equals(inJournal.ids()))
             Files.move(prepared, dataDir.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
         else Files.delete(prepared);
