@@ -444,7 +444,7 @@ Paste these:
 TEXT
     ((count == 3)) || cat <<TEXT
 And these, to see groups that live on three of the nodes, and move:
-  for name in a b c d; do kvctl keyspace create \$name --group new --copies 3; done
+  for name in a b c d; do kvctl keyspace create \$name --copies 3; done
   kvctl placement
   kvctl member drain n1 --wait
 

@@ -64,6 +64,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
@@ -86,7 +87,7 @@ import java.util.stream.Stream;
         name = "kvctl",
         synopsisSubcommandLabel = "COMMAND",
         abbreviateSynopsis = true,
-        optionListHeading = "%n",
+        optionListHeading = "%nOptions that the commands share:%n",
         commandListHeading = "",
         description = "Reads and writes a Quorate cluster, and manages its members.",
         footer = {
@@ -288,7 +289,7 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
     private static CommandLine commandLine(String[] args, Kvctl kvctl, StringWriter help) {
         Streams streams = kvctl.streams;
         CommandLine line = model(kvctl, List.of(args));
-        line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, CommandList::render);
+        listCommandsFirst(line.getCommandSpec().usageMessage());
         return line.setOut(new PrintWriter(help, true))
                 .setErr(streams.err())
                 .setExpandAtFiles(false)
@@ -308,6 +309,13 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
                         (wrong, words) -> CommandErrors.usage(streams, wrong, words))
                 .setExecutionExceptionHandler(
                         (failure, command, _) -> CommandErrors.report(streams, command, failure));
+    }
+
+    private static void listCommandsFirst(UsageMessageSpec help) {
+        var sections = new ArrayList<>(help.sectionKeys());
+        sections.remove(SECTION_KEY_COMMAND_LIST);
+        sections.add(sections.indexOf(SECTION_KEY_OPTION_LIST_HEADING), SECTION_KEY_COMMAND_LIST);
+        help.sectionKeys(sections).sectionMap().put(SECTION_KEY_COMMAND_LIST, CommandList::render);
     }
 
     /** A shared option's value from the environment, or null to use picocli's own default. */

@@ -33,7 +33,7 @@ import java.util.List;
             "  kvctl playground --fresh            begin with empty data",
             "  kvctl playground --tls              use mutual TLS, and show how to connect",
             "  kvctl playground --pause 3          freeze node 3 until --resume 3",
-            "  kvctl playground --relay            allow partitions: --isolate, --cut, --heal",
+            "  kvctl playground --relay            network partitions: --isolate, --cut, --heal",
             "  kvctl playground --nodes 6          start six nodes, to try placed groups",
             "  kvctl playground --port 8100        clients connect to ports 8101 to 8103"
         })

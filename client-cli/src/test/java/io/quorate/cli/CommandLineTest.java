@@ -119,9 +119,10 @@ final class CommandLineTest {
     }
 
     @Test
-    void theHelpListsEachCommandOnceUnderAHeading() {
+    void theHelpListsEachCommandOnceUnderAHeadingBeforeTheOptions() {
         String help = KvctlRun.kvctl("--help").out();
-        String list = help.substring(help.indexOf("\nKeys:\n"), help.indexOf("\nExamples:\n"));
+        String list = help.substring(help.indexOf("\nKeys:\n"), help.indexOf("\nOptions "));
+        assertFalse(help.substring(0, help.indexOf(list)).contains("--endpoints"), help);
         List<String> listed =
                 list.lines()
                         .filter(line -> line.matches(" {2}\\S.*"))

@@ -25,7 +25,7 @@ import java.util.Optional;
             "Examples:",
             "  kvctl keyspace create orders --max-keys 100000",
             "  kvctl keyspace create events --group new",
-            "  kvctl keyspace create logs --group new --copies 3",
+            "  kvctl keyspace create logs --copies 3",
             "  kvctl keyspace create users --partitions 32 --partition-depth 2",
             "  kvctl keyspace create shop --group new --max-bytes 8GiB --owner shop",
             "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2",
@@ -51,17 +51,17 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
             paramLabel = "KIND",
             description =
                     "consensus: a leader orders all writes. quorum: no leader, so both"
-                            + " sides of a partition can write, but there are no transactions,"
-                            + " watches or leases. Default: ${DEFAULT-VALUE}")
+                            + " sides of a network partition can write, but there are no"
+                            + " transactions, watches or leases. Default: ${DEFAULT-VALUE}")
     private Replication replication = Replication.consensus;
 
     @Option(
             names = "--copies",
             paramLabel = "N",
             description =
-                    "How many members hold the keys. With '--group new': 1 to 7, and by default"
-                            + " all members. With quorum: 1 to 5, and by default 3, or all if"
-                            + " they are fewer.")
+                    "How many members hold the keys. With consensus: 1 to 7, in a group of the"
+                            + " keyspace's own, and by default all members. With quorum: 1 to 5,"
+                            + " and by default 3, or all if they are fewer.")
     private Optional<Integer> copies;
 
     @Option(
@@ -99,8 +99,8 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
             paramLabel = "1|new",
             description =
                     "With 'new', the keyspace gets a group of its own: its own log, leader,"
-                            + " revisions and leases. Default: ${DEFAULT-VALUE}")
-    private String group = "1";
+                            + " revisions and leases. Default: 1, or new with --copies")
+    private Optional<String> group;
 
     @Option(
             names = "--partitions",
@@ -163,19 +163,18 @@ final class KeyspaceCreateCommand extends NamedKeyspaceCommand {
             return KeyspaceFormatter.state(
                     keyspaces.createQuorum(name, options.limits(), ringSettings(), replicas));
         }
-        if (copies.isPresent() && !group.equals("new") && partitions.isEmpty())
-            throw usageError(
-                    "--copies has no effect without '--replication quorum' or '--group new'");
+        String home = group.orElse(copies.isPresent() ? "new" : "1");
         rejectOptions("without '--replication quorum'", "--r", "--w", "--conflict", "--replicas");
         copies.ifPresent(number -> checkRange("--copies", number, 1, GroupCommand.COPIES_MAX));
         TenantSettings settings = tenant.settings(copies, options.historyBytesMax().orElse(0L));
         if (partitions.isPresent()) {
-            if (!group.equals("new")) rejectOptions("with --partitions", "--group");
+            if (!home.equals("new")) rejectOptions("with --partitions", "--group");
             return keyspaces.createPartitioned(
                     name, options.limits(), partitions.get(), depth, settings);
         }
-        if (group.equals("new")) return keyspaces.createTenant(name, options.limits(), settings);
-        if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
+        if (home.equals("new")) return keyspaces.createTenant(name, options.limits(), settings);
+        if (!home.equals("1")) throw usageError("--group must be 1 or new, not " + home);
+        rejectOptions("in group 1, which is on all members", "--copies");
         rejectOptions("without '--group new'", "--engine", "--max-history-bytes");
         return KeyspaceFormatter.state(keyspaces.create(name, options.limits()));
     }

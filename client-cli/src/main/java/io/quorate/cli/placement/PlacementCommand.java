@@ -28,7 +28,7 @@ import java.io.IOException;
             "another voter, s a standby, + a replica being made, and - one that is leaving.",
             "",
             "Examples:",
-            "  kvctl keyspace create logs --group new --copies 3",
+            "  kvctl keyspace create logs --copies 3",
             "  kvctl placement",
             "  kvctl placement -o json",
             "  kvctl placement pause"

@@ -127,7 +127,7 @@ final class MemberChecksTest {
     @Test
     void aRemovedNodeServesOnlyEventualReadsAlsoAfterItRestartsAlone() throws Exception {
         start(3);
-        until("keyspace create single --group new --copies 1", 0, "single");
+        until("keyspace create single --copies 1", 0, "single");
         until("put --keyspace single key old", 0, "stored");
         Matcher replica =
                 Pattern.compile("\"replicas\":\\[\"n(\\d)")
