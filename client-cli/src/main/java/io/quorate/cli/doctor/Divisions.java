@@ -36,9 +36,10 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .map(GroupReplicaFacts::getChosenMember)
                         .filter(id -> states.stream().anyMatch(holders -> holders.contains(id)));
         List<Step> steps;
-        if (chosen.isPresent()) steps = List.of(spread(chosen.get(), states));
-        else if (states.stream().anyMatch(this::isMajority))
+        // A majority ends the division, even if it has rebuilt another state than the chosen one.
+        if (states.stream().anyMatch(this::isMajority))
             steps = List.of(Step.waiting("Most voters agree now. Wait until they compare again."));
+        else if (chosen.isPresent()) steps = List.of(spread(chosen.get(), states));
         else steps = states.stream().map(this::choose).toList();
         if (!steps.isEmpty() && group.holders().stream().anyMatch(this::isCatchingUp)) {
             steps = new ArrayList<>(steps);
@@ -158,7 +159,7 @@ record Divisions(ClusterView cluster, GroupState group) {
                                 .isPresent()
                         || !cluster.where(node -> node.isMember() && node.isLost()).isEmpty()
                         || !differing.stream().allMatch(cluster::isMember);
-        if (isUnderWay || 2 * differing.size() < group.voters().size())
+        if (isUnderWay)
             return Step.waiting(
                     "The state of " + chosen + " is chosen. Wait until most voters have it.");
         var commands = new Commands(cluster);

@@ -363,6 +363,8 @@ class DiagnosisTest {
         three.ahead("n3", 2, 1);
         ids.forEach(id -> three.replica(id, 2).setChosenMember("n2"));
         assertEquals("member replace n1 n4=NEW_HOST:7201; join n4", three.firstStep());
+        three.replica("n1", 2).setDigest(ByteString.copyFromUtf8("n3"));
+        assertEquals("wait", three.firstStep());
         three.replica("n1", 2).setDigest(ByteString.copyFromUtf8("n2"));
         assertEquals("wait", three.firstStep());
         ids.forEach(id -> three.replica(id, 2).clearChosenMember());
