@@ -52,8 +52,10 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
                                 status.of(
                                         first.mailbox().status(), first.state(), first.position()))
                         .setDirectory(describe(directory, first.state()));
+        Directory afterMoves = local.standby().directoryAfterProposedMoveEnds();
         for (ServedGroup group : local.groups().get()) {
-            if (!directory.hasEnded(group.id()) && (facts.getRemoved() || !hasMovedAway(group)))
+            if (!directory.hasEnded(group.id())
+                    && (facts.getRemoved() || !hasMovedAway(group, afterMoves)))
                 facts.addGroups(describe(group, first.engineView().members()));
         }
         local.rings().get().forEach(ring -> describe(ring).ifPresent(facts::addRings));
@@ -72,11 +74,11 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
     }
 
     /**
-     * Whether a move has taken this node's replica of a group. The node deletes such a replica in a
-     * moment, and no recovery can go on from it.
+     * Whether a move has taken this node's replica of a group. The node deletes such a replica once
+     * the end of the move is committed, and no recovery can go on from it.
      */
-    private boolean hasMovedAway(ServedGroup group) {
-        return local.directory()
+    private static boolean hasMovedAway(ServedGroup group, Directory directory) {
+        return directory
                 .find(group.id())
                 .filter(
                         location ->

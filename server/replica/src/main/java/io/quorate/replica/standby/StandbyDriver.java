@@ -3,6 +3,7 @@ package io.quorate.replica.standby;
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.KeyspaceLoss;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.MembershipChange;
@@ -319,6 +320,12 @@ public final class StandbyDriver {
                 .filter(node -> context.members().find(node).isEmpty())
                 .distinct()
                 .toList();
+    }
+
+    /** The directory without the replicas that a recovery from this node's log would give up. */
+    public Directory directoryAfterProposedMoveEnds() {
+        return ProposedMoveEnds.apply(
+                context.first().engine().tail(), context.host.directory(), context.members());
     }
 
     /** Whether a promotion or a recovery has gone on without this node. */
