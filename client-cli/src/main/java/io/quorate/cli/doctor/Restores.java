@@ -153,7 +153,9 @@ final class Restores {
                                                 + "', and choose with --name.");
         List<Loss> losses = new ArrayList<>();
         cluster.groups.forEach(group -> losses.addAll(lossesOf(group, backup)));
+        // Only the leader of group 1 is sure to know all keyspaces.
         if (!cluster.hasLog()) losses.replaceAll(Restores::ofEveryKeyspace);
+        else if (cluster.first().leader().isEmpty()) losses.add(Loss.IN_EVERY_KEYSPACE);
         cluster.rings.forEach(
                 ring ->
                         losses.add(

@@ -434,10 +434,8 @@ class LostMajorityTest {
                             .setCanBeSoleSurvivor(canSurvive);
             report.getGroupsBuilder(0).setHasHole(true);
             assertEquals(
-                    (canSurvive
-                                    ? "n1 --sole-survivor; start n1 | *=unreplicated"
-                                    : "backup restore DEST |")
-                            + " default=unreplicated",
+                    (canSurvive ? "n1 --sole-survivor; start n1" : "backup restore DEST")
+                            + " | *=unreplicated default=unreplicated",
                     cluster.inspected(report).firstStep());
         }
     }
@@ -462,7 +460,7 @@ class LostMajorityTest {
         assertEquals(
                 List.of(
                         "backup restore /backups --name b.qs"
-                                + " | config=unreplicated default=unreplicated",
+                                + " | *=unreplicated config=unreplicated default=unreplicated",
                         "placement recover n1 n2 | config=3 default=3"),
                 cluster.steps("n1", "n2"));
     }
@@ -524,7 +522,8 @@ class LostMajorityTest {
                         .backup("own.qs", ClusterFacts.HISTORY)
                         .backup("foreign.qs", 5);
         assertEquals(
-                "backup restore /backups --name own.qs | config=10 default=10 later=all orders=10",
+                "backup restore /backups --name own.qs"
+                        + " | *=unreplicated config=10 default=10 later=all orders=10",
                 cluster.steps("n1", "n2").getLast());
     }
 }

@@ -33,7 +33,7 @@ class DisasterIT {
                     1013L, 1016L, 3012L, 3017L, 5004L, 5018L, 5033L, 5036L, 5093L, 5109L, 6004L,
                     6128L, 6154L, 7075L, 7121L, 7188L, 7217L, 7225L, 7358L, 7461L, 7539L, 7563L,
                     8060L, 8073L, 8088L, 8397L, 20033L, 30043L, 30192L, 31160L, 33105L, 34175L,
-                    34184L, 50077L, 50446L, 50579L, 53089L);
+                    34184L, 50077L, 50446L, 50579L, 53089L, 55120L);
 
     /** So many seeds meet even the rarest situation, almost surely. */
     private static final int SEEDS_FOR_COVERAGE = 300;
