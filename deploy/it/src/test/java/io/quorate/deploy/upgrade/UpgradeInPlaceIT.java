@@ -19,14 +19,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The commands of {@code docs/operating.md} that put a release in the place of another. */
+/** The commands of {@code docs/operators/upgrading.md} that replace one release by another. */
 class UpgradeInPlaceIT {
 
     private static final String RESTART = "systemctl restart kvd";
 
     /** All of the commands but the restart, in another directory than /opt. */
     private static String recipe(Path opt) throws IOException {
-        String page = Files.readString(Distribution.project().resolve("docs/operating.md"));
+        String page =
+                Files.readString(Distribution.project().resolve("docs/operators/upgrading.md"));
         int begin = page.indexOf("tar --extract", page.indexOf("## Upgrade a cluster"));
         String commands = page.substring(begin, page.indexOf("```", begin));
         assertTrue(commands.endsWith(RESTART + "\n"), commands);
