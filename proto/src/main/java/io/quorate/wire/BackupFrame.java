@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The container format of a backup file, specified in {@code docs/operators/snapshots.md}. A header
- * is followed by one part for each group: a manifest, and the files that it lists. Version 1 has
- * only the part of group 1. A backup can also be a directory. One file there has the header and the
- * manifests, and each group has a file with its content. This class does not interpret manifests or
- * files.
+ * The container format of a backup file, specified in {@code docs/internals/state-transfer.md}. A
+ * header is followed by one part for each group: a manifest, and the files that it lists. Version 1
+ * has only the part of group 1. A backup can also be a directory. One file there has the header and
+ * the manifests, and each group has a file with its content. This class does not interpret
+ * manifests or files.
  */
 public final class BackupFrame {
 

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file of one keyspace, specified in {@code docs/operators/snapshots.md}: its keys at one
+ * The file of one keyspace, specified in {@code docs/internals/state-transfer.md}: its keys at one
  * revision, and its leases. It has no users, roles or members.
  */
 public final class KeyspaceFile {

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The manifest of one group's snapshot. {@code term} and {@code index} identify the last log entry
- * that the snapshot includes. {@code docs/operators/snapshots.md} describes the format.
+ * that the snapshot includes. {@code docs/internals/state-transfer.md} describes the format.
  */
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 

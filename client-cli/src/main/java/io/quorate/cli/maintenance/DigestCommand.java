@@ -30,8 +30,8 @@ import java.util.TreeSet;
         description = "Checks that all members hold the same data.",
         footer = {
             "",
-            "The members compare their states every two seconds. kvctl waits for the next",
-            "comparison and prints a DIGEST, a hash of the whole state, for each member. Equal",
+            "The members compare their states within seconds of each change. kvctl asks for a",
+            "comparison, and prints a DIGEST, a hash of the whole state, for each member. Equal",
             "digests mean equal states.",
             "",
             "The cluster replaces the state of a member that differs from the majority. If no",

@@ -23,7 +23,7 @@ import java.util.Optional;
 /**
  * Reads a backup file or directory from {@code kvctl snapshot save}. It has a header, and one part
  * for each group, which is a manifest and the files that it lists. {@code
- * docs/operators/snapshots.md} describes the format. It is read once, from beginning to end.
+ * docs/internals/state-transfer.md} describes the format. It is read once, from beginning to end.
  */
 final class BackupReader implements AutoCloseable {
 

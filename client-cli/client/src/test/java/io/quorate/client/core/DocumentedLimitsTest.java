@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** The numbers of client-reference.md. Other tests hold the client to these constants by name. */
+/** The client's limits, of which client-reference.md states most. Other tests use them by name. */
 final class DocumentedLimitsTest extends CallCases {
 
     @Test

@@ -125,7 +125,7 @@ class QuorumIT {
                     cluster.awaitReplicas("carts");
                     network.partition("n3", List.of("n1", "n2"));
                 }
-                case "# the partition ends" -> {
+                case "# the network partition ends" -> {
                     network.heal();
                     cluster.awaitReplicas("carts");
                 }

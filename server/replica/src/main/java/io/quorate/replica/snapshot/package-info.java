@@ -11,6 +11,6 @@
  * everywhere, so any member can send it to any other.
  *
  * <p>Start reading at {@link io.quorate.replica.snapshot.SnapshotMessage}. {@code
- * docs/operators/snapshots.md} gives an overview.
+ * docs/internals/state-transfer.md} gives an overview.
  */
 package io.quorate.replica.snapshot;

@@ -21,10 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/**
- * Both engines under the same conditions, in virtual time. It prints the figures of
- * docs/operators/engines.md.
- */
+/** Runs both engines under the same conditions, in virtual time, and prints their figures. */
 class EngineComparisonTest {
 
     private static PaxosCluster house(EngineKind kind, int size) {

@@ -13,10 +13,7 @@ public record RestoreGap(long saved, long width) {
     /** Of a cluster that was not restored. */
     public static final RestoreGap NONE = new RestoreGap(0, 0);
 
-    /**
-     * Each jump is a multiple of this, see docs/operators/snapshots.md. No run counts so far by
-     * itself.
-     */
+    /** A restore makes the revision jump by a multiple of this. No run has so many writes. */
     public static final long UNIT = 100_000_000_000L;
 
     /** How far the numbers of keyspaces jump. */
