@@ -8,15 +8,16 @@ fail() {
     exit 1
 }
 usage() {
-    echo 'Usage: release.sh [--publisher FILE] [--sign KEY] [--no-image] [--no-chart] [--no-build]' >&2
+    echo 'Usage: release.sh [--publisher FILE] [--sign KEY] [--no-image] [--no-chart] [--no-site] [--no-build]' >&2
     exit 2
 }
 
-image=yes chart=yes build=yes publisher='' key=''
+image=yes chart=yes site=yes build=yes publisher='' key=''
 while (($#)); do
     case $1 in
         --no-image) image=no ;;
         --no-chart) chart=no ;;
+        --no-site) site=no ;;
         --no-build) build=no ;;
         --publisher | --sign)
             [[ -n ${2-} ]] || usage
@@ -41,6 +42,9 @@ if [[ $image == yes ]]; then
 fi
 if [[ $chart == yes ]]; then
     command -v helm >/dev/null || fail "helm is not installed; --no-chart leaves the chart out"
+fi
+if [[ $site == yes ]]; then
+    command -v mkdocs >/dev/null || fail "mkdocs is not installed; --no-site leaves the manual's site out"
 fi
 elements=''
 if [[ -n $publisher ]]; then elements=$(publisher_elements "$publisher"); fi
@@ -77,6 +81,12 @@ fi
 
 if [[ $chart == yes ]]; then
     helm package deploy/helm/quorate --version "$version" --app-version "$version" --destination "$out"
+fi
+
+if [[ $site == yes ]]; then
+    deploy/site.sh
+    tar --create --gzip --file "$out/quorate-$version-manual.tar.gz" --directory deploy/target \
+        --owner=0 --group=0 --transform "s/^site/quorate-$version-manual/" site
 fi
 
 if [[ $image == yes ]]; then

@@ -261,6 +261,8 @@ final class Assemble {
                 List.of("CHANGELOG", "ARCHITECTURE", "CONTRIBUTING", "RELEASING", "SECURITY")) {
             copy(tree.resolve(text + ".md"), home.resolve(text + ".md"));
         }
+        Files.createDirectories(home.resolve("deploy/bench"));
+        copy(module.resolve("bench/README.md"), home.resolve("deploy/bench/README.md"));
         copy(module.resolve("archive/README.md"), home.resolve("README.md"));
         copy(tree.resolve("LICENSE"), home.resolve("LICENSE"));
     }

@@ -45,6 +45,21 @@ final class ReleaseIT {
     private static final String VERSION = KvdVersion.current();
     private static final String SIGNER = "release@example.org";
     private static final List<String> JARS = List.of(".jar", "-sources.jar", "-javadoc.jar");
+    private static final List<String> SOURCES_OF_THE_SITE =
+            List.of(
+                    "deploy/site.sh",
+                    "deploy/build/site_hooks.py",
+                    "deploy/bench/README.md",
+                    "docs",
+                    "proto/src",
+                    "server/simulator/src",
+                    "LICENSE",
+                    "README.md",
+                    "ARCHITECTURE.md",
+                    "CHANGELOG.md",
+                    "CONTRIBUTING.md",
+                    "RELEASING.md",
+                    "SECURITY.md");
     private static final String PUBLISHER =
             """
             # Who publishes it.
@@ -95,6 +110,7 @@ final class ReleaseIT {
 
     private List<String> release(String... options) {
         var all = new ArrayList<>(command(tree + "/deploy/release.sh", "--no-build", "--no-image"));
+        if (Files.notExists(tree.resolve("deploy/site.sh"))) all.add("--no-site");
         all.addAll(List.of(options));
         return all;
     }
@@ -193,9 +209,12 @@ final class ReleaseIT {
     }
 
     @Test
-    void aReleaseWithoutAPublisherHasTheChartAndSaysWhatCentralLacks() throws IOException {
+    void aReleaseWithoutAPublisherHasTheChartAndTheSiteAndSaysWhatCentralLacks()
+            throws IOException {
         RequiredTools.findFromConda("helm");
         FileTree.copy(Distribution.project().resolve("deploy/helm"), tree.resolve("deploy/helm"));
+        RequiredTools.find("mkdocs", "mkdocs mkdocs-material");
+        for (String source : SOURCES_OF_THE_SITE) link(source);
 
         String said = SystemCommands.run(release());
 
@@ -208,6 +227,11 @@ final class ReleaseIT {
         String chart = "quorate-" + VERSION + ".tgz";
         String shown = SystemCommands.run("helm", "show", "chart", out + "/" + chart);
         assertTrue(shown.contains("appVersion: " + VERSION), shown);
+        String manual = "quorate-" + VERSION + "-manual";
+        String pages =
+                SystemCommands.run("tar", "--list", "--file", out + "/" + manual + ".tar.gz");
+        for (String page : List.of("index.html", "docs/concepts.html", "search/search_index.json"))
+            assertTrue(pages.lines().anyMatch((manual + "/" + page)::equals), page);
         String checked =
                 SystemCommands.run("env", "--chdir=" + out, "sha256sum", "-c", "SHA256SUMS");
         assertTrue(checked.contains(chart + ": OK"), checked);
