@@ -86,7 +86,7 @@ nav:
       - docs/performance.md
       - docs/glossary.md
       - CHANGELOG.md
-      - SECURITY.md
+      - Security policy: SECURITY.md
   - Internals:
       - Design:
           - ARCHITECTURE.md

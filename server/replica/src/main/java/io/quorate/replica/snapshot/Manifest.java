@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record Manifest(LogId applied, long revision, List<SnapshotFile> files) {
 
-    /** The most files, enough for a database of some terabytes. */
+    /** The most files. Files have up to about 64 MiB, so this allows several hundred GiB. */
     public static final int FILES_MAX = 16_384;
 
     /** The manifest's magic number, "QSNP", and its format version. */
