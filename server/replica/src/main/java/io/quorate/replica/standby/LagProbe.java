@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  * Measures a standby replica's lag without comparing clocks across nodes. The probe notes the local
  * time and issues a linearizable read. The read index covers every write before the noted time.
  * Once the commit index on disk reaches the read index, the replica is current as of the noted
- * time. The commit index must be on disk, because a site promotion keeps only durably committed
- * entries.
+ * time. The commit index must be on disk, because below cluster version 10 a site promotion keeps
+ * only durably committed entries.
  */
 final class LagProbe implements ReadCallback {
 
