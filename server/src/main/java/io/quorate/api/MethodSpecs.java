@@ -180,6 +180,7 @@ public final class MethodSpecs {
                     leader(ClusterGrpc.getTransferLeadershipMethod()),
                     read(GroupsGrpc.getListMethod()),
                     read(DiagnosticsGrpc.getDescribeMethod()).with(Trait.OF_MEMBER),
+                    read(DiagnosticsGrpc.getMeasureMethod()).with(Trait.OF_MEMBER),
                     read(PlacementGrpc.getStatusMethod()).with(Trait.AT_LEADER),
                     leader(PlacementGrpc.getMoveMethod()),
                     leader(PlacementGrpc.getCancelMoveMethod()),

@@ -124,7 +124,6 @@ final class GroupHost {
     }
 
     private void checkDisk() {
-        if (!replicas.roster().directory().usesPlacement()) return;
         File disk = dataDir().toFile();
         long total = disk.getTotalSpace();
         if (total > 0)

@@ -299,6 +299,7 @@ public final class Node implements AutoCloseable {
                 Optional.of(
                         HttpServer.open(address, network.tls().port(Port.HTTP), pages(), limits));
         swim.listen();
+        MetricsWiring.sampleLoad(metrics, network.load(), threads.eventLoop());
         isListening = true;
         NodeLoop loop = threads.loop();
         loop.start(this::afterPass);

@@ -142,8 +142,21 @@ final class NodeHealth {
                         .isPresent();
     }
 
-    /** This node's problems, each as a phrase that follows the member's name in status output. */
+    /**
+     * This node's own problems, and the shortages of replicas that it sees. Each is a phrase that
+     * follows the member's name in status output.
+     */
     List<String> problems() {
+        List<String> problems = new ArrayList<>(ownProblems());
+        replicas.ofKind(HostedRing.class).forEach(ring -> addShortage(ring.stats(), problems));
+        if (replicas.first().served().engineView().leads()
+                && reconciler.directory().hasPlacedGroups())
+            addShortages(reconciler.placement().sample(), problems);
+        return List.copyOf(problems);
+    }
+
+    /** The problems of this node's disk and replicas, without those that other members cause. */
+    List<String> ownProblems() {
         List<String> problems = new ArrayList<>();
         if (!scheduler.hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
         if (scheduler.isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
@@ -155,14 +168,11 @@ final class NodeHealth {
         for (GroupId group : gate.awaited()) {
             if (!group.isFirst()) problems.add(describe(group, ReplicaHealth.BEHIND));
         }
-        if (replicas.first().served().engineView().leads()
-                && reconciler.directory().hasPlacedGroups())
-            addProblems(reconciler.placement().sample(), problems);
         return problems.stream().distinct().toList();
     }
 
     /** Group 1's leader speaks for the placed groups, whose own nodes may all be down. */
-    private static void addProblems(PlacementStatus placement, List<String> problems) {
+    private static void addShortages(PlacementStatus placement, List<String> problems) {
         long lacking = placement.count(PlacementStatus.Group::lacksCopies);
         long leaderless = placement.count(group -> group.leader().isEmpty() && group.lacksCopies());
         if (lacking > 0)
@@ -202,6 +212,9 @@ final class NodeHealth {
             problems.add(describe(ring.id(), ReplicaHealth.BEHIND));
         if (condition == ReplicaCondition.DAMAGED)
             problems.add(describe(ring.id(), ReplicaHealth.CORRUPT));
+    }
+
+    private void addShortage(RingSample ring, List<String> problems) {
         long up = ring.replicasUp(scheduler.dead());
         if (up >= ring.replicasNeeded()) return;
         problems.add(

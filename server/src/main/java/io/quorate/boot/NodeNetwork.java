@@ -19,6 +19,7 @@ import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.call.CallListener;
+import io.quorate.call.RecentLoad;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
@@ -53,6 +54,7 @@ record NodeNetwork(
         RemovalGuard removal,
         StandbyWiring standby,
         NodeHealth health,
+        RecentLoad load,
         AccessControl access,
         CallMemory memory,
         GrpcServers servers) {
@@ -95,6 +97,7 @@ record NodeNetwork(
         peers.reportTo(removal);
         var standby = new StandbyWiring(config, storage, threads, peers, reconciler, events);
         var health = new NodeHealth(config.id(), replicas, reconciler, scheduler, removal, events);
+        var load = new RecentLoad(System.nanoTime(), MetricsWiring.load(metrics));
         CallListener calls = new CallCounter(metrics);
         var access =
                 new AccessControl(
@@ -119,7 +122,7 @@ record NodeNetwork(
                         () -> replicas.ofKind(HostedRing.class).map(HostedRing::served).toList(),
                         cluster -> replicas.haveSyncedMembers(reconciler.directory(), cluster),
                         health::problems,
-                        () -> condition(config, tls, gate, replicas),
+                        () -> condition(config, tls, gate, replicas, health, load),
                         PlainTextPorts.exposed(config).contains(Port.PEER));
         CallMemory memory = storage.budgets().memory().newCallMemory();
         var services =
@@ -151,11 +154,26 @@ record NodeNetwork(
         MetricsWiring.watchUsers(metrics, access, audit);
         metrics.watchMerges(servers.api()::mergeKeysRead);
         return new NodeNetwork(
-                tls, gate, peers, reconciler, removal, standby, health, access, memory, servers);
+                tls,
+                gate,
+                peers,
+                reconciler,
+                removal,
+                standby,
+                health,
+                load,
+                access,
+                memory,
+                servers);
     }
 
     private static NodeCondition condition(
-            KvdConfig config, NodeTls tls, ServingGate gate, ReplicaRegistry replicas) {
+            KvdConfig config,
+            NodeTls tls,
+            ServingGate gate,
+            ReplicaRegistry replicas,
+            NodeHealth health,
+            RecentLoad load) {
         return new NodeCondition(
                 gate.status(),
                 List.copyOf(replicas.withoutDescriptors),
@@ -164,7 +182,10 @@ record NodeNetwork(
                 Stream.of(NodeTls.FileKind.values())
                         .flatMap(kind -> tls.expiry(kind).stream())
                         .min(Instant::compareTo),
-                tls.isReloadFailing());
+                tls.isReloadFailing(),
+                health.ownProblems(),
+                replicas.diskUsage(),
+                load);
     }
 
     private static Map<String, InetSocketAddress> etcdListen(KvdConfig config) {

@@ -4,6 +4,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,22 @@ public final class CallMetrics {
     private record Method(String service, String name) {}
 
     private record Unary(Counter handled, Timer duration) {}
+
+    private static final String KV = "quorate.v1.Kv";
+    private static final String ETCD_KV = "etcdserverpb.KV";
+
+    private static final List<Method> READS =
+            List.of(new Method(KV, "Get"), new Method(ETCD_KV, "Range"));
+    private static final List<Method> WRITES =
+            List.of(
+                    new Method(KV, "Put"),
+                    new Method(KV, "Delete"),
+                    new Method(KV, "Update"),
+                    new Method(KV, "Txn"),
+                    new Method(KV, "MultiTxn"),
+                    new Method(ETCD_KV, "Put"),
+                    new Method(ETCD_KV, "DeleteRange"),
+                    new Method(ETCD_KV, "Txn"));
 
     private final Meters meters;
     private final Map<CallLabels, Unary> unary = new ConcurrentHashMap<>();
@@ -68,8 +86,35 @@ public final class CallMetrics {
     }
 
     private LoadStats single(String method) {
-        Timer timer = durations.get(new Method("quorate.v1.Kv", method));
+        Timer timer = durations.get(new Method(KV, method));
         return timer == null ? LoadStats.NONE : LoadStats.of(timer.count(), timer);
+    }
+
+    /** All reads of keys, by any API. A range is a stream, so it is counted but not timed. */
+    public LatencyHistogram readHistogram() {
+        long ranges = 0;
+        for (var calls : handled.entrySet()) {
+            if (calls.getKey().service().equals(KV) && calls.getKey().method().equals("Range"))
+                ranges += (long) calls.getValue().count();
+        }
+        return histogram(READS, reads, ranges);
+    }
+
+    /** All writes of keys and all transactions, by any API. */
+    public LatencyHistogram writeHistogram() {
+        return histogram(WRITES, writes, 0);
+    }
+
+    private LatencyHistogram histogram(List<Method> methods, Pipelined pipelined, long untimed) {
+        List<Timer> timers = new ArrayList<>(List.of(pipelined.duration()));
+        long count = untimed + (long) pipelined.operations().count();
+        for (Method method : methods) {
+            Timer timer = durations.get(method);
+            if (timer == null) continue;
+            timers.add(timer);
+            count += timer.count();
+        }
+        return LatencyHistogram.of(count, timers);
     }
 
     public void handled(String service, String method, String code) {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Metrics of the journal (write-ahead log) and its disk, such as fsync latency. Thread-safe. */
@@ -57,6 +58,10 @@ public final class DiskMetrics {
 
     public LoadStats syncs() {
         return LoadStats.of(walFsync.count(), walFsync);
+    }
+
+    public LatencyHistogram syncHistogram() {
+        return LatencyHistogram.of(walFsync.count(), List.of(walFsync));
     }
 
     /** The disk has no free space for the journal. */

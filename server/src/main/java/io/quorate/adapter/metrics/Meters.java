@@ -22,11 +22,14 @@ import java.util.stream.IntStream;
 /** Creates the kinds of meters that this package uses, in one registry. */
 final class Meters {
 
-    /** The buckets of durations: from a tenth of a millisecond, doubling, to about 3.3 s. */
-    private static final Duration[] BUCKETS =
+    /**
+     * The buckets of durations: from a tenth of a millisecond, doubling, to about 3.3 s. The API's
+     * {@code OperationCounts} promises these bounds.
+     */
+    static final List<Duration> BUCKETS =
             IntStream.range(0, 16)
                     .mapToObj(doublings -> Duration.ofNanos(100_000L << doublings))
-                    .toArray(Duration[]::new);
+                    .toList();
 
     private final MeterRegistry registry;
     private final List<MetricTable<?>> tables = new ArrayList<>();
@@ -104,7 +107,7 @@ final class Meters {
         return Timer.builder(name)
                 .description(help)
                 .tags(tags)
-                .serviceLevelObjectives(BUCKETS)
+                .serviceLevelObjectives(BUCKETS.toArray(Duration[]::new))
                 .register(registry);
     }
 }

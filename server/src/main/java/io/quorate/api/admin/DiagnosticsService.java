@@ -1,9 +1,12 @@
 package io.quorate.api.admin;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.protobuf.ByteString;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.ring.ServedRing;
+import io.quorate.call.RecentLoad;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Keyspace;
@@ -14,6 +17,7 @@ import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.planner.DiskUsage;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.table.LineageTable;
 import io.quorate.core.state.txn.PartState;
@@ -25,8 +29,12 @@ import io.quorate.v1.DescribeMemberRequest;
 import io.quorate.v1.DiagnosticsGrpc;
 import io.quorate.v1.DirectoryFacts;
 import io.quorate.v1.GroupReplicaFacts;
+import io.quorate.v1.LoadSample;
 import io.quorate.v1.LocationFacts;
+import io.quorate.v1.MeasureRequest;
+import io.quorate.v1.MeasureResponse;
 import io.quorate.v1.MemberFacts;
+import io.quorate.v1.OperationCounts;
 import io.quorate.v1.RingReplicaFacts;
 
 import java.time.Duration;
@@ -36,9 +44,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Describes this node for {@code kvctl doctor}. It reads only memory and bypasses the replicas'
- * admission control, so it also answers on a hung disk and with a corrupt state. Runs on the event
- * loop.
+ * Describes this node for {@code kvctl doctor} and the console. It reads only memory and bypasses
+ * the replicas' admission control, so it also answers on a hung disk and with a corrupt state. Runs
+ * on the event loop.
  */
 record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroups local)
         implements DiagnosticsGrpc.AsyncService {
@@ -71,6 +79,29 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
             facts.addHistories(history.id());
         }
         Responses.send(responses, facts.build());
+    }
+
+    @Override
+    public void measure(MeasureRequest request, StreamObserver<MeasureResponse> responses) {
+        NodeCondition node = local.condition().get();
+        var report =
+                MeasureResponse.newBuilder()
+                        .setMember(status.links().self().node().name())
+                        .setCannotWrite(!local.scheduler().canWrite())
+                        .addAllProblems(node.problems());
+        if (!node.disk().equals(DiskUsage.UNKNOWN))
+            report.setDiskUsedBytes(node.disk().usedBytes())
+                    .setDiskFreeBytes(node.disk().freeBytes());
+        node.load()
+                .newest(Integer.toUnsignedLong(request.getSamplesMax()))
+                .forEach(sample -> report.addSamples(describe(sample)));
+        Directory directory = local.directory();
+        for (ServedGroup group : local.groups().get()) {
+            if (!directory.hasEnded(group.id()) && !hasMovedAway(group, directory))
+                report.addGroups(describe(group, status.group().engineView().members()));
+        }
+        local.rings().get().forEach(ring -> describe(ring).ifPresent(report::addRings));
+        Responses.send(responses, report.build());
     }
 
     /**
@@ -157,7 +188,27 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
                         .setLeaving(replica.condition() == ReplicaCondition.LEAVING)
                         .setAwaitsRecovery(replica.awaitsRecovery())
                         .setKeys(replica.keys())
+                        .setBytes(replica.bytes())
+                        .setDamaged(replica.condition() == ReplicaCondition.DAMAGED)
+                        .setWrites(replica.writes())
                         .build());
+    }
+
+    private static LoadSample describe(RecentLoad.Sample sample) {
+        return LoadSample.newBuilder()
+                .setAgeMs(NANOSECONDS.toMillis(System.nanoTime() - sample.endNanos()))
+                .setLengthMs(NANOSECONDS.toMillis(sample.endNanos() - sample.startNanos()))
+                .setReads(describe(sample.load().reads()))
+                .setWrites(describe(sample.load().writes()))
+                .setSyncs(describe(sample.load().syncs()))
+                .build();
+    }
+
+    private static OperationCounts describe(RecentLoad.Operations operations) {
+        return OperationCounts.newBuilder()
+                .setCount(operations.count())
+                .addAllBuckets(operations.buckets())
+                .build();
     }
 
     private static DirectoryFacts describe(Directory directory, KeyValueMachine first) {

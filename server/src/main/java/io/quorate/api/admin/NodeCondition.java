@@ -1,6 +1,8 @@
 package io.quorate.api.admin;
 
+import io.quorate.call.RecentLoad;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.planner.DiskUsage;
 import io.quorate.replica.node.DataDirStatus;
 
 import java.time.Instant;
@@ -8,12 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Facts about this node for {@code kvctl doctor}. The code that assembles the node supplies them,
- * because the services cannot see them.
+ * Facts about this node for {@code kvctl doctor} and the console. The code that assembles the node
+ * supplies them, because the services cannot see them.
  *
  * @param withoutDescriptors the groups that stay closed for lack of file descriptors
  * @param certificateExpiry when the first of its certificates expires; empty without TLS
  * @param refusesCertificates whether the certificate files on the disk are invalid
+ * @param problems this node's own problems, as phrases to print after its name
  */
 public record NodeCondition(
         DataDirStatus dataDir,
@@ -21,4 +24,7 @@ public record NodeCondition(
         boolean keepsAllHistory,
         boolean neverScrubs,
         Optional<Instant> certificateExpiry,
-        boolean refusesCertificates) {}
+        boolean refusesCertificates,
+        List<String> problems,
+        DiskUsage disk,
+        RecentLoad load) {}

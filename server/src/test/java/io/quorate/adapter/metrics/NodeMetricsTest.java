@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 class NodeMetricsTest {
 
@@ -54,6 +55,26 @@ class NodeMetricsTest {
         assertEquals(0, read("quorate_server_has_leader"));
         assertEquals(3, read("quorate_server_term"));
         assertEquals(Double.NaN, read("quorate_peer_lag_entries{peer=\"n2\"}"));
+    }
+
+    @Test
+    void theCallsOfKeysAreSummedIntoHistograms() {
+        CallMetrics calls = metrics.calls();
+        calls.handled("quorate.v1.Kv", "Put", "OK", 100_000);
+        calls.handled("quorate.v1.Kv", "Txn", "UNAVAILABLE", 4_000_000_000L);
+        calls.handled("etcdserverpb.KV", "Put", "OK", 300_000);
+        calls.pipelinedWrites(10, 400_000);
+        calls.handled("quorate.v1.Kv", "Get", "OK", 3_000_000_000L);
+        calls.handled("quorate.v1.Kv", "Range", "OK");
+        calls.handled("quorate.v1.Cluster", "Status", "OK", 100_000);
+
+        assertEquals(histogram(13, Map.of(0, 1L, 2, 2L, 16, 1L)), calls.writeHistogram());
+        assertEquals(histogram(2, Map.of(15, 1L)), calls.readHistogram());
+    }
+
+    private static LatencyHistogram histogram(long count, Map<Integer, Long> buckets) {
+        return new LatencyHistogram(
+                count, IntStream.range(0, 17).mapToObj(i -> buckets.getOrDefault(i, 0L)).toList());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.ReplicaCondition;
@@ -158,7 +159,19 @@ final class NodeStatsTest {
         var peers = List.of(new RingStatus.Peer(N2, Optional.empty(), 8, false));
         var status =
                 new RingStatus(
-                        ring, ReplicaCondition.SERVING, false, 1, 2, 3, 4, 5, 6, 7, peers, counts);
+                        ring,
+                        ReplicaCondition.SERVING,
+                        false,
+                        1,
+                        2,
+                        3,
+                        4,
+                        5,
+                        6,
+                        7,
+                        peers,
+                        counts,
+                        DotSet.NONE);
         rings.add(new RingSample(new GroupId(101), "carts", status));
         assertEquals(2, read("quorum_keys_with_siblings{keyspace=\"carts\"}"));
         assertEquals(6, read("quorum_hints{keyspace=\"carts\"}"));

@@ -1,6 +1,7 @@
 package io.quorate.core.dynamo.api;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.Ring;
 
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param changesBytes the approximate size of that list
  * @param peers the other members that hold rows, if this member holds any
  * @param counts event counters since this process started
+ * @param seen the writes whose effect is in this member's rows
  */
 public record RingStatus(
         Ring ring,
@@ -33,7 +35,8 @@ public record RingStatus(
         long hints,
         long hintBytes,
         List<Peer> peers,
-        Map<Count, Long> counts) {
+        Map<Count, Long> counts,
+        DotSet seen) {
 
     /** Builds a member's status from its metadata. Statistics not in {@code counted} are 0. */
     public static RingStatus of(
@@ -58,7 +61,17 @@ public record RingStatus(
                 backlog.hints(),
                 backlog.hintBytes(),
                 peers,
-                Collections.unmodifiableMap(counts));
+                Collections.unmodifiableMap(counts),
+                metadata.clock().seen());
+    }
+
+    /** How many writes this member has seen from the replicas' current incarnations. */
+    public long writes() {
+        return seen.runs().stream()
+                .filter(run -> !run.endsIncarnation())
+                .map(DotSet.Run::inLastIncarnation)
+                .mapToLong(run -> run.to() - run.from())
+                .sum();
     }
 
     /**
