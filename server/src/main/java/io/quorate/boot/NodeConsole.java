@@ -48,7 +48,14 @@ record NodeConsole(
                         node.config().cluster().id(),
                         node.servers().localClient(),
                         keyspace -> replicas.roster().directory().named(keyspace));
-        var pages = new ClusterConsole(node.config(), client, node.metrics(), shown, node.events());
+        var pages =
+                new ClusterConsole(
+                        node.config(),
+                        client,
+                        node.metrics(),
+                        shown,
+                        () -> replicas.roster().directory(),
+                        node.events());
         var authorizer = new PageAuthorizer(access, node.threads().eventLoop());
         var authority = new ConsoleAuthority(access::areUsersOn, authorizer, client);
         return new NodeConsole(loops, client, stats, pages, authority);

@@ -59,6 +59,10 @@ public final class JsonText {
         return write(() -> generator.writeString(value));
     }
 
+    public JsonText element(long value) {
+        return write(() -> generator.writeNumber(value));
+    }
+
     public JsonText field(String name, String value) {
         return write(() -> generator.writeStringField(name, value));
     }

@@ -28,10 +28,13 @@ public interface Console {
     /** Changes a key. Only denied access fails the future; the result reports other errors. */
     CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
-    /** A query about keys or keyspaces. Keys may be any bytes. */
+    /** A query about the cluster or its contents. Keys may be any bytes. */
     sealed interface Query {
 
-        record Keyspaces(ReadLevel level) implements Query {}
+        /** Asks for each member's disk, replicas, and newest samples of load. */
+        record Stats(int samplesMax) implements Query {}
+
+        record Keyspaces(int countMax, ReadLevel level) implements Query {}
 
         /** Asks for a page of the keys and folders under a prefix, after a name if one is given. */
         record Keys(String keyspace, byte[] prefix, byte[] after, ReadLevel level)
@@ -44,6 +47,8 @@ public interface Console {
         record Locks(String keyspace, byte[] prefix, ReadLevel level) implements Query {}
 
         record Users() implements Query {}
+
+        record Roles() implements Query {}
 
         /** Asks for a key and its earlier versions. */
         record History(String keyspace, byte[] key, ReadLevel level) implements Query {}

@@ -25,11 +25,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** Serves the console: its page and files, its data, its sign-in, and its puts and deletes. */
 record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
@@ -39,6 +41,13 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
     static final HttpReply TOO_MANY_STREAMS = unavailable("too many pages watch this node already");
     private static final HttpReply BAD_KEY = plain(BAD_REQUEST, "the key is not in base64url");
 
+    /** How many keyspaces are listed, unless the request asks for all. */
+    private static final int KEYSPACES_MAX = 200;
+
+    /** How many samples of load a poll gets, unless it asks for all. A few polls may fail. */
+    private static final int SAMPLES_MAX = 5;
+
+    private static final String STATS = "/console/stats";
     private static final String SIGN_IN = "/console/sign-in";
     private static final String PUT = "/console/put";
     private static final String DELETE = "/console/delete";
@@ -52,27 +61,28 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
     private static final String STYLE = "text/css; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    private static final Map<String, HttpReply> FILES =
-            Map.ofEntries(
-                    Map.entry("/console", file("console.html", "text/html; charset=utf-8")),
-                    Map.entry("/console/console.css", file("console.css", STYLE)),
-                    script("console.js"),
-                    script("charts.js"),
-                    script("changes.js"),
-                    script("groups.js"),
-                    script("keys.js"),
-                    script("listings.js"),
-                    script("members.js"),
-                    script("rings.js"),
-                    script("placement.js"),
-                    script("partitions.js"),
-                    script("standby.js"),
-                    script("transactions.js"),
-                    script("session.js"),
-                    script("text.js"));
+    /** The page's modules, without their ending. */
+    private static final String SCRIPTS =
+            """
+            access address banner changes charts cluster console dom feed groups health history
+            keys keyspace keyspaces listings load member members overview partitions placement
+            rings session standby text transactions
+            """;
 
-    private static Map.Entry<String, HttpReply> script(String name) {
-        return Map.entry("/console/" + name, file(name, SCRIPT));
+    private static final Map<String, HttpReply> FILES = files();
+
+    private static Map<String, HttpReply> files() {
+        var files = new HashMap<String, HttpReply>();
+        files.put("/console", file("console.html", "text/html; charset=utf-8"));
+        files.put("/console/console.css", file("console.css", STYLE));
+        Pattern.compile("\\s+")
+                .splitAsStream(SCRIPTS)
+                .forEach(
+                        name ->
+                                files.put(
+                                        "/console/%s.js".formatted(name),
+                                        file(name + ".js", SCRIPT)));
+        return Map.copyOf(files);
     }
 
     private static HttpReply file(String name, String contentType) {
@@ -98,7 +108,8 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
             return plain(FORBIDDEN, why).now();
         }
         if (isFile) return FILES.get(path).now();
-        Permission permission = path.equals(STREAM) ? Permission.OBSERVE : Permission.SIGNED_IN;
+        boolean showsCluster = path.equals(STREAM) || path.equals(STATS);
+        Permission permission = showsCluster ? Permission.OBSERVE : Permission.SIGNED_IN;
         return access.console(
                 request.visitor(),
                 permission,
@@ -135,7 +146,9 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
             ReadLevel level = isEventual ? ReadLevel.EVENTUAL : ReadLevel.LINEARIZABLE;
             return switch (request.path()) {
                 case "/console/session" -> session(user).now();
-                case "/console/keyspaces" -> run(visitor, new Query.Keyspaces(level));
+                case STATS -> run(visitor, new Query.Stats(limit(query, SAMPLES_MAX)));
+                case "/console/keyspaces" ->
+                        run(visitor, new Query.Keyspaces(limit(query, KEYSPACES_MAX), level));
                 case "/console/keys" ->
                         run(
                                 visitor,
@@ -143,6 +156,7 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
                 case "/console/leases" -> run(visitor, new Query.Leases(keyspace, level));
                 case "/console/locks" -> run(visitor, new Query.Locks(keyspace, prefix, level));
                 case "/console/users" -> run(visitor, new Query.Users());
+                case "/console/roles" -> run(visitor, new Query.Roles());
                 case "/console/history" ->
                         run(visitor, new Query.History(keyspace, bytes(query, "key"), level));
                 case STREAM -> TOO_MANY_STREAMS.now();
@@ -229,6 +243,11 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
 
     private static JsonText json(String outcome) {
         return new JsonText().object().field("outcome", outcome);
+    }
+
+    /** A listing's usual limit, which the parameter {@code all=true} lifts. */
+    private static int limit(Map<String, List<String>> query, int usual) {
+        return first(query, "all").equals("true") ? Integer.MAX_VALUE : usual;
     }
 
     private static byte[] bytes(Map<String, List<String>> query, String name) {

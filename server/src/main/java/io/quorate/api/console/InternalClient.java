@@ -1,10 +1,12 @@
 package io.quorate.api.console;
 
 import io.grpc.Attributes;
+import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.api.LocalClient;
@@ -12,9 +14,10 @@ import io.quorate.call.CallFailedException;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.DiagnosticsGrpc;
+import io.quorate.v1.MeasureRequest;
 import io.quorate.v1.SignInRequest;
 import io.quorate.v1.StatusRequest;
-import io.quorate.v1.StatusResponse;
 import io.quorate.wire.Address;
 import io.quorate.wire.AuthorizationHeader;
 import io.quorate.wire.GroupHeader;
@@ -133,28 +136,49 @@ public final class InternalClient implements AutoCloseable {
     }
 
     public CompletionStage<MemberStatus> status() {
-        return status(new Metadata());
+        return ask(
+                        ClusterGrpc.getStatusMethod(),
+                        new Metadata(),
+                        StatusRequest.getDefaultInstance())
+                .thenApply(MemberStatus::new);
     }
 
-    private CompletionStage<MemberStatus> status(Metadata headers) {
-        return call(
-                ClusterGrpc.getStatusMethod(),
-                headers,
-                StatusRequest.getDefaultInstance(),
-                STATUS_MILLIS_MAX,
-                InternalClient::member);
+    public CompletionStage<MemberStatus> status(MemberStatus.Peer member) {
+        return ask(member, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                .thenApply(MemberStatus::new);
+    }
+
+    /** This node's measurements, with the newest samples of its load. */
+    public CompletionStage<MemberMeasurements> measure(int samplesMax) {
+        return ask(DiagnosticsGrpc.getMeasureMethod(), new Metadata(), measureRequest(samplesMax))
+                .thenApply(MemberMeasurements::new);
+    }
+
+    public CompletionStage<MemberMeasurements> measure(MemberStatus.Peer member, int samplesMax) {
+        return ask(member, DiagnosticsGrpc.getMeasureMethod(), measureRequest(samplesMax))
+                .thenApply(MemberMeasurements::new);
+    }
+
+    private static MeasureRequest measureRequest(int samplesMax) {
+        return MeasureRequest.newBuilder().setSamplesMax(samplesMax).build();
+    }
+
+    private <Q, A> CompletionStage<A> ask(
+            MethodDescriptor<Q, A> method, Metadata headers, Q request) {
+        return call(method, headers, request, STATUS_MILLIS_MAX, List::getFirst);
     }
 
     /**
-     * The status of another member. While authentication is off, this asks the member directly at
-     * its client port, which works even if its peers cannot reach it. Otherwise this node forwards
-     * the call.
+     * Asks another member about itself. While authentication is off, this asks the member directly
+     * at its client port, which works even if its peers cannot reach it. Otherwise this node
+     * forwards the call.
      */
-    public CompletionStage<MemberStatus> status(MemberStatus.Peer member) {
+    private <Q, A> CompletionStage<A> ask(
+            MemberStatus.Peer member, MethodDescriptor<Q, A> method, Q request) {
         if (secret.isPresent()) {
             var headers = new Metadata();
             headers.put(MemberHeader.KEY, member.id());
-            return status(headers);
+            return ask(method, headers, request);
         }
         if (!Address.isValid(member.clientAddress())) {
             var invalidAddress =
@@ -164,15 +188,11 @@ public final class InternalClient implements AutoCloseable {
         ManagedChannel channel = channels.to(member.clientAddress());
         // Reconnect now. gRPC's backoff for a member that was down can last two minutes.
         channel.resetConnectBackoff();
-        var responses = new ResponseCollector<>(loop, InternalClient::member);
-        ClusterGrpc.newStub(channel)
-                .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .status(StatusRequest.getDefaultInstance(), responses);
+        var responses = new ResponseCollector<A, A>(loop, List::getFirst);
+        var options =
+                CallOptions.DEFAULT.withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, responses);
         return responses.stage();
-    }
-
-    private static MemberStatus member(List<StatusResponse> responses) {
-        return new MemberStatus(responses.getFirst());
     }
 
     boolean isQuorum(String keyspace) {

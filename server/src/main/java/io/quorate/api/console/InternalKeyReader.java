@@ -19,6 +19,7 @@ import io.quorate.v1.ListKeyspacesResponse;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
+import io.quorate.v1.Replication;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.wire.Folders;
@@ -35,9 +36,6 @@ public record InternalKeyReader(InternalClient client) {
 
     /** The most keys on one page of the console. */
     private static final int KEYS_MAX = 200;
-
-    /** The most keyspaces that the console lists. */
-    private static final int KEYSPACES_MAX = 200;
 
     /**
      * The most bytes of a value that the console shows. The limit keeps it cheap to show many old
@@ -71,16 +69,16 @@ public record InternalKeyReader(InternalClient client) {
     private record Found(List<Key> keys, boolean hasMore, ResponseHeader header) {}
 
     /** Lists the keyspaces as JSON, with their sizes and limits. A limit of 0 means unlimited. */
-    public CompletionStage<String> keyspaces(ReadLevel level) {
+    public CompletionStage<String> keyspaces(int countMax, ReadLevel level) {
         var request = ListKeyspacesRequest.newBuilder().setContext(now("", level)).build();
         return client.callIn("", KeyspacesGrpc.getListMethod(), request, List::getFirst)
-                .thenApply(InternalKeyReader::keyspacesJson);
+                .thenApply(all -> keyspacesJson(all, countMax));
     }
 
-    private static String keyspacesJson(ListKeyspacesResponse all) {
-        JsonText json = page(all.getHeader(), all.getKeyspacesCount() > KEYSPACES_MAX);
+    private static String keyspacesJson(ListKeyspacesResponse all, int countMax) {
+        JsonText json = page(all.getHeader(), all.getKeyspacesCount() > countMax);
         json.list("keyspaces");
-        for (Keyspace keyspace : all.getKeyspacesList().stream().limit(KEYSPACES_MAX).toList()) {
+        for (Keyspace keyspace : all.getKeyspacesList().stream().limit(countMax).toList()) {
             json.object().field("name", keyspace.getName());
             if (keyspace.getSizeUnknown()) json.field("lost", keyspace.getLost());
             else json.field("keys", keyspace.getKeys()).field("bytes", keyspace.getBytes());
@@ -88,6 +86,9 @@ public record InternalKeyReader(InternalClient client) {
                     .field("bytesMax", keyspace.getLimits().getBytesMax())
                     .field("valueBytesMax", keyspace.getLimits().getValueBytesMax())
                     .field("created", keyspace.getCreatedRevision())
+                    .field("quorum", keyspace.getReplication() == Replication.QUORUM)
+                    .field("group", Math.max(1, keyspace.getGroup()))
+                    .field("partitions", keyspace.getPartitioning().getCount())
                     .end();
         }
         return json.endList().end().toString();

@@ -14,9 +14,14 @@ import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.ListLeasesRequest;
 import io.quorate.v1.ListLeasesResponse;
+import io.quorate.v1.ListRolesRequest;
+import io.quorate.v1.ListRolesResponse;
 import io.quorate.v1.ListUsersRequest;
 import io.quorate.v1.ListUsersResponse;
 import io.quorate.v1.RangeResponse;
+import io.quorate.v1.RoleDescription;
+import io.quorate.v1.RoleGrant;
+import io.quorate.v1.RolesGrpc;
 import io.quorate.v1.TimeToLiveRequest;
 import io.quorate.v1.UserDescription;
 import io.quorate.v1.UsersGrpc;
@@ -30,7 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists leases, locks and users through this node's public API, as JSON for the console. */
+/** Lists leases, locks, users and roles through this node's public API, as JSON for the console. */
 public record InternalListings(InternalClient client) {
 
     /**
@@ -148,6 +153,31 @@ public record InternalListings(InternalClient client) {
                     .field("keys", String.join(", ", user.getKeyNamesList()))
                     .field("home", user.getHome())
                     .end();
+        }
+        return json.endList().end().toString();
+    }
+
+    public CompletionStage<String> roles() {
+        var request = ListRolesRequest.getDefaultInstance();
+        return client.callIn("", RolesGrpc.getListMethod(), request, List::getFirst)
+                .thenApply(InternalListings::rolesJson);
+    }
+
+    private static String rolesJson(ListRolesResponse all) {
+        JsonText json = page(all.getHeader(), false).list("rows");
+        for (RoleDescription role : all.getRolesList()) {
+            json.object().field("name", role.getName()).list("grants");
+            for (RoleGrant grant : role.getGrantsList()) {
+                json.object()
+                        .field(
+                                "right",
+                                MemberStatus.word(grant.getRight().name().replace("RIGHT_", "")))
+                        .field("keyspace", grant.getKeyspace())
+                        .field("start", base64(grant.getStart()))
+                        .field("end", base64(grant.getEnd()))
+                        .end();
+            }
+            json.endList().end();
         }
         return json.endList().end().toString();
     }

@@ -61,7 +61,7 @@ public record MemberStatus(StatusResponse status) {
         return of.hasClock() ? of.getClock().getOffsetMicros() / 1e3 : Double.NaN;
     }
 
-    private static String word(String constant) {
+    static String word(String constant) {
         return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

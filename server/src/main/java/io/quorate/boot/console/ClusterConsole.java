@@ -1,5 +1,6 @@
 package io.quorate.boot.console;
 
+import io.quorate.adapter.http.AccessRefusal;
 import io.quorate.adapter.http.Console;
 import io.quorate.adapter.http.Visitor;
 import io.quorate.adapter.metrics.LoadStats;
@@ -18,6 +19,7 @@ import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.swim.MemberLiveness;
 import io.quorate.json.JsonText;
 import io.quorate.replica.api.ReplicaInput.ReadLevel;
@@ -31,23 +33,28 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * Collects the web console's data from all members that respond, through the public API. The data
- * on groups, quorum keyspaces and liveness comes from this node alone.
+ * Collects the web console's data from all members that respond, through the public API. In the
+ * cluster's state, the groups, quorum keyspaces and liveness come from this node alone.
  */
 public final class ClusterConsole implements Console {
 
     /** How many queries run at once. Each may hold a page of keys, and takes the replica's time. */
     private static final int QUERIES_MAX = 8;
 
+    /** How many polls of the members' statistics run at once: one for each page that is served. */
+    private static final int POLLS_MAX = 32;
+
     private final KvdConfig config;
     private final NodeId self;
     private final String version = KvdVersion.current();
     private final InternalClient client;
     private final Semaphore queries = new Semaphore(QUERIES_MAX);
+    private final Semaphore polls = new Semaphore(POLLS_MAX);
 
     private final List<Port> plainTextPorts;
     private final NodeMetrics metrics;
     private final Supplier<NodeStats> nodeStats;
+    private final Supplier<Directory> directory;
     private final RecentEvents events;
 
     public ClusterConsole(
@@ -55,6 +62,7 @@ public final class ClusterConsole implements Console {
             InternalClient client,
             NodeMetrics metrics,
             Supplier<NodeStats> nodeStats,
+            Supplier<Directory> directory,
             RecentEvents events) {
         this.config = config;
         this.self = config.id();
@@ -62,6 +70,7 @@ public final class ClusterConsole implements Console {
         this.plainTextPorts = PlainTextPorts.exposed(config);
         this.metrics = metrics;
         this.nodeStats = nodeStats;
+        this.directory = directory;
         this.events = events;
     }
 
@@ -113,7 +122,7 @@ public final class ClusterConsole implements Console {
                     String why =
                             failure == null
                                     ? said.id() + " answers at its address"
-                                    : String.valueOf(failure.getMessage());
+                                    : String.valueOf(AccessRefusal.unwrap(failure).getMessage());
                     return new StatusResponse(peer, Optional.empty(), why, nanos);
                 });
     }
@@ -181,7 +190,9 @@ public final class ClusterConsole implements Console {
 
     @Override
     public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
-        if (!queries.tryAcquire()) {
+        // A poll waits for members that hang, and must not keep people from reading keys meanwhile.
+        Semaphore permits = question instanceof Query.Stats ? polls : queries;
+        if (!permits.tryAcquire()) {
             String why = "too many requests to look at keys: try again in a moment";
             return CompletableFuture.failedStage(new IllegalStateException(why));
         }
@@ -189,7 +200,11 @@ public final class ClusterConsole implements Console {
         var listings = new InternalListings(keys.client());
         CompletionStage<String> json =
                 switch (question) {
-                    case Query.Keyspaces(ReadLevel level) -> keys.keyspaces(level);
+                    case Query.Stats(int samplesMax) ->
+                            new ClusterStats(keys.client(), self, directory.get())
+                                    .collect(samplesMax);
+                    case Query.Keyspaces(int countMax, ReadLevel level) ->
+                            keys.keyspaces(countMax, level);
                     case Query.Keys(
                                     String keyspace,
                                     byte[] prefix,
@@ -201,10 +216,11 @@ public final class ClusterConsole implements Console {
                     case Query.Locks(String keyspace, byte[] prefix, ReadLevel level) ->
                             listings.locks(keyspace, Bytes.wrap(prefix), level);
                     case Query.Users() -> listings.users();
+                    case Query.Roles() -> listings.roles();
                     case Query.History(String keyspace, byte[] key, ReadLevel level) ->
                             keys.history(keyspace, Bytes.wrap(key), level);
                 };
-        return ConsoleAuthority.withDenials(json.whenComplete((_, _) -> queries.release()));
+        return ConsoleAuthority.withDenials(json.whenComplete((_, _) -> permits.release()));
     }
 
     @Override

@@ -1,7 +1,8 @@
 // Puts and deletes keys, if the node that serves the page allows it (--console-writes).
 
+import {byId, element, write} from "./dom.js";
 import {request} from "./session.js";
-import {base64Of, byId, element, whole, write} from "./text.js";
+import {base64Of, whole} from "./text.js";
 
 let isOn = false;
 
@@ -45,7 +46,7 @@ async function send(path, parameters, body) {
   }
 }
 
-export async function change(path, parameters, body) {
+async function change(path, parameters, body) {
   write("outcome", "");
   const answer = await send(path, parameters, body);
   const [className, words] = outcome(answer);
@@ -93,7 +94,8 @@ export function editor(keyspace, key, text, done) {
   return form;
 }
 
-// The dialog that creates a key.
+// The dialog that creates a key. The key goes into the keyspace that the dialog names, even if the
+// address changes while it is open.
 export function creator(keyspaceOf, done) {
   const dialog = byId("creation");
   const name = byId("new-key");
@@ -107,6 +109,6 @@ export function creator(keyspaceOf, done) {
     dialog.close();
     const key = base64Of(new TextEncoder().encode(name.value));
     const value = new TextEncoder().encode(byId("new-value").value);
-    if (await change("put", {keyspace: keyspaceOf(), key}, value)) done();
+    if (await change("put", {keyspace: byId("new-keyspace").textContent, key}, value)) done();
   });
 }

@@ -1,56 +1,30 @@
-// Draws the last two minutes: how fast the cluster's revision grew, and this node's reads and
-// latencies.
+// Draws the calls and the latencies of some members, for up to five minutes.
 
-import {byId, element, milliseconds, rate} from "./text.js";
-
-function each(name, field) {
-  return (now, before) => {
-    const time = (now.at - before.at) / 1000;
-    return time > 0 ? Math.max(0, now.load[name][field] - before.load[name][field]) / time : 0;
-  };
-}
-
-// The writes of the whole cluster: each write makes one revision.
-function changes(now, before) {
-  const newest = moment => Math.max(0, ...moment.members.filter(one => one.up).map(one => one.revision));
-  const time = (now.at - before.at) / 1000;
-  return time > 0 ? Math.max(0, newest(now) - newest(before)) / time : 0;
-}
-
-// The mean time of the answers since the previous moment, or NaN if there were none.
-function mean(name) {
-  return (now, before) => {
-    const answers = now.load[name].answers - before.load[name].answers;
-    if (answers <= 0) return NaN;
-    return 1000 * (now.load[name].seconds - before.load[name].seconds) / answers;
-  };
-}
-
-const CHARTS = {
-  throughput: {
-    text: rate,
-    series: [["changes", changes], ["reads at this node", each("reads", "count")]],
-  },
-  latency: {
-    text: milliseconds,
-    series: [["write", mean("writes")], ["read", mean("reads")], ["disk sync", mean("syncs")]],
-  },
-};
+import {below, card, element, withAttributes} from "./dom.js";
+import {currentP99, currentRate, history, latency, p99In, rateIn} from "./load.js";
+import {rate, some, timeOfDay, whole} from "./text.js";
 
 const WIDTH = 600;
-const HEIGHT = 150;
-const HEAD = 8;
+const HEIGHT = 100;
 
-function svg(name, attributes) {
-  const made = document.createElementNS("http://www.w3.org/2000/svg", name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
+const CHARTS = [
+  {id: "calls", title: "Calls a second", unit: "", format: rate, valueIn: rateIn, current: currentRate,
+    series: {reads: "reads", writes: "writes"}},
+  {id: "latency", title: "p99 latency", unit: " ms", format: latency, valueIn: p99In, current: currentP99,
+    series: {reads: "reads", writes: "writes", syncs: "fsync"}},
+];
+
+function svg(name, attributes, ...children) {
+  const made = withAttributes(document.createElementNS("http://www.w3.org/2000/svg", name), attributes);
+  made.append(...children);
   return made;
 }
 
+// The top of the scale: a round number whose half is round too.
 function ceiling(value) {
   if (value <= 0) return 1;
-  const power = Math.pow(10, Math.floor(Math.log10(value)));
-  return [1, 2, 5, 10].map(step => step * power).find(step => step >= value);
+  const power = 10 ** Math.floor(Math.log10(value));
+  return [1, 2, 3, 4, 6, 8, 10].map(step => step * power).find(step => step >= value);
 }
 
 // Splits a line into runs of points, with a gap wherever a value is missing.
@@ -58,53 +32,48 @@ function runs(points) {
   const found = [[]];
   for (const point of points) {
     if (Number.isFinite(point[1])) found.at(-1).push(point);
-    else if (found.at(-1).length) found.push([]);
+    else found.push([]);
   }
   return found.filter(run => run.length);
 }
 
-function path(run) {
-  const line = run.map(([x, y]) => `${x.toFixed(1)},${y.toFixed(1)}`).join("L");
-  return `M${line}` + (run.length === 1 ? "h0.1" : "");
+function line(values, top, index) {
+  const all = runs(values.map((value, x) => [x * WIDTH / (values.length - 1), HEIGHT * (1 - value / top)]));
+  const path = run => "M" + run.map(([x, y]) => `${x.toFixed(1)},${y.toFixed(1)}`).join("L") + "h0.1";
+  return svg("g", {class: `series${index}`},
+    svg("path", {class: "area", d: all.map(run => `${path(run)}V${HEIGHT}H${run[0][0].toFixed(1)}Z`).join("")}),
+    svg("path", {class: "line", d: all.map(path).join("")}));
 }
 
-function drawOne(id, chart, moments, momentsMax) {
-  const lines = chart.series.map(([, value]) =>
-    moments.slice(1).map((now, index) => value(now, moments[index])));
+// An invisible column over each slot, whose tooltip has the slot's values.
+function tooltips(chart, slots, lines) {
+  const width = WIDTH / (slots.length - 1);
+  return slots.map((slot, x) => {
+    const values = Object.values(chart.series).map((name, index) => `${name} ${chart.format(lines[index][x]) ?? "–"}`);
+    return svg("rect", {x: (x - 0.5) * width, width, height: HEIGHT},
+      svg("title", {}, [timeOfDay(slot.at), ...values].join("\n")));
+  });
+}
+
+function plot(chart, slots) {
+  const lines = Object.keys(chart.series).map(kind => slots.map(slot => chart.valueIn([slot], [kind])));
   const top = ceiling(Math.max(0, ...lines.flat().filter(Number.isFinite)));
-  const xOf = index => WIDTH - (lines[0].length - 1 - index) * WIDTH / (momentsMax - 2);
-  const yOf = value => HEIGHT - value / top * (HEIGHT - HEAD);
-  const picture = svg("svg", {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: "none", role: "img"});
-  for (const part of [0, 0.5, 1]) {
-    picture.append(svg("line", {class: "grid", x1: 0, x2: WIDTH, y1: yOf(part * top), y2: yOf(part * top)}));
-  }
-  lines.forEach((values, series) => {
-    for (const run of runs(values.map((value, index) => [xOf(index), yOf(value)]))) {
-      const area = `${path(run)}L${run.at(-1)[0]},${HEIGHT}L${run[0][0]},${HEIGHT}Z`;
-      picture.append(svg("path", {class: `area s${series}`, d: area}));
-      picture.append(svg("path", {class: `line s${series}`, d: path(run)}));
-    }
-  });
-  const legend = element("ul", "legend");
-  chart.series.forEach(([name], series) => {
-    const item = element("li");
-    const last = lines[series].findLast(Number.isFinite);
-    item.append(
-      element("i", `i${series}`), name + " ",
-      element("b", "", last === undefined ? "–" : chart.text(last)));
-    legend.append(item);
-  });
-  picture.setAttribute("aria-label", legend.textContent);
-  const plot = element("div", "plot");
-  plot.append(
+  const picture = svg("svg", {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: "none", "aria-hidden": true},
+    svg("path", {class: "grid", d: [0, HEIGHT / 2, HEIGHT].map(y => `M0,${y}H${WIDTH}`).join("")}),
+    ...lines.map((values, index) => line(values, top, index)),
+    ...tooltips(chart, slots, lines));
+  const times = slots.length ? [slots[0].at, (slots[0].at + slots.at(-1).at) / 2, slots.at(-1).at] : [];
+  return element("div", "plot",
+    element("div", "values", [top, top / 2, 0].map(value => element("span", "", whole(value) + chart.unit))),
     picture,
-    element("span", "y top", chart.text(top)),
-    element("span", "y middle", chart.text(top / 2)));
-  const times = element("div", "times");
-  times.append(element("span", "", "2 min ago"), element("span", "", "1 min"), element("span", "", "now"));
-  byId(id).replaceChildren(legend, plot, times);
+    element("div", "times", times.map(at => element("span", "", timeOfDay(at)))));
 }
 
-export function draw(moments, momentsMax) {
-  for (const [id, chart] of Object.entries(CHARTS)) drawOne(id, chart, moments, momentsMax);
+export function charts(ids, note) {
+  const {slots, incomplete} = history(ids);
+  return CHARTS.map(chart => card({id: chart.id, title: chart.title, note, className: "half"},
+    element("ul", "legend", Object.entries(chart.series).map(([kind, name], index) =>
+      element("li", `series${index}`, name + " ", element("b", "", chart.format(chart.current(ids, [kind])) ?? "–")))),
+    plot(chart, slots),
+    incomplete.length > 0 && element("p", "", below(`The figures of ${some(incomplete)} are missing for some or all of this time.`))));
 }

@@ -1,99 +1,102 @@
-"use strict";
-// The page that shows the state of the cluster. The node sends one moment each second as a
-// server-sent event. The page inserts all data from the cluster as text, and never parses it as
-// HTML.
+// Starts the console, and shows the page that the address names. Except for the page of keys, a page
+// is a function from the cluster and the route to elements, and is made again at each update.
 
-import {draw} from "./charts.js";
+import {accessPage} from "./access.js";
+import {address, currentRoute} from "./address.js";
+import {NO_ANSWER, showHealth, showNotice, showPlainText} from "./banner.js";
 import {takeChanges} from "./changes.js";
-import {showGroups} from "./groups.js";
-import {showKeys} from "./keys.js";
-import {showMembers} from "./members.js";
-import {showPartitions} from "./partitions.js";
-import {showPlacement} from "./placement.js";
-import {showRings} from "./rings.js";
-import {showStandby} from "./standby.js";
-import {showTransactions} from "./transactions.js";
-import {openSession, pause, request} from "./session.js";
-import {byId, element, write} from "./text.js";
+import {describeCluster} from "./cluster.js";
+import {byId, element, link, patch, write} from "./dom.js";
+import {expireListings, feed, follow} from "./feed.js";
+import {clusterHealth} from "./health.js";
+import {setUpKeys, showKeys} from "./keys.js";
+import {keyspacePage} from "./keyspace.js";
+import {keyspacesPage} from "./keyspaces.js";
+import {memberPage} from "./member.js";
+import {membersPage} from "./members.js";
+import {overviewPage} from "./overview.js";
+import {openSession} from "./session.js";
+import {capitalized} from "./text.js";
 
-const MOMENTS_MAX = 120;
-const moments = [];
-
-function showEvents(events) {
-  byId("events").replaceChildren(...[...events].reverse().map(one => {
-    const item = element("li", one.kind);
-    const at = new Date(one.at);
-    const time = element("time", "", at.toTimeString().slice(0, 8));
-    time.dateTime = at.toISOString();
-    const text = element("span", "", one.text);
-    if (one.times > 1) text.append(" ", element("small", "", "×" + one.times));
-    item.append(time, text);
-    return item;
-  }));
-}
-
-function showPlainText({ node, plainText }) {
-  byId("plain-text").hidden = plainText.length === 0;
-  byId("plain-text").textContent = `${node} takes plain text from other machines (ports: ${plainText.join(", ")}).`
-    + " Others on the network can read and change it.";
-}
-
-function takeMoment(now) {
-  moments.push(now);
-  if (moments.length > MOMENTS_MAX) moments.shift();
-  showMembers(now, moments.at(-2));
-  showGroups(now, moments.at(-2));
-  showPlacement(now);
-  showPartitions(now, moments.at(-Math.min(moments.length, 10)));
-  showRings(now, moments.at(-2));
-  showStandby(now);
-  showTransactions(now);
-  showEvents(now.events);
-  showPlainText(now);
-  takeChanges(now.writes);
-  draw(moments, MOMENTS_MAX);
-  document.body.dataset.moments = String(moments.length);
-}
-
-// EventSource cannot send a header, so the page reads the events itself.
-async function readMoments(body) {
-  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = "";
-  try {
-    for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      const events = (rest + part.value).split("\n\n");
-      rest = events.pop();
-      for (const event of events) takeMoment(JSON.parse(event.slice("data: ".length)));
-    }
-  } finally {
-    await reader.cancel();
-  }
-}
-
-function showOnlyKeys() {
-  document.body.classList.add("keys-only");
-  write("notice", "The state of the cluster is for users with the right observe.", "quiet");
-  byId("notice").hidden = false;
-}
-
-/** Follows the node, and connects again whenever the stream ends. */
-async function follow(user) {
-  for (;;) {
-    try {
-      const answer = await request("/console/events");
-      if (answer.status === 403) return user ? showOnlyKeys() : location.reload();
-      if (answer.ok) await readMoments(answer.body);
-    } catch (failure) {
-      console.warn(failure);
-    }
-    write("state", "not connected", "pill bad");
-    write("notice", "This node does not answer. The page continues as soon as it does.", "bad");
-    byId("notice").hidden = false;
-    await pause();
-  }
-}
+// Without the right to observe there are no events, so a timer updates the page.
+const UPDATE_MILLIS = 5000;
 
 const session = await openSession();
+let route;
+let cluster;
+
+function content() {
+  const {page, name} = route;
+  if (page === "keys") return undefined;
+  if (page === "access") return accessPage(session.user);
+  if (!["", "overview", "members", "keyspaces"].includes(page)) return element("p", "banner", "The console has no such page.");
+  if (!cluster && !feed.isDenied) return element("p", "quiet", "Loading …");
+  if (page === "keyspaces") return (name ? keyspacePage : keyspacesPage)(cluster, route);
+  if (!cluster) return element("p", "banner", "The state of the cluster is for users with the right observe.");
+  if (page === "members") return (name ? memberPage : membersPage)(cluster, route);
+  return overviewPage(cluster);
+}
+
+function showCluster() {
+  cluster = describeCluster(feed);
+  showHealth(clusterHealth(cluster));
+  showPlainText(feed.now);
+  takeChanges(feed.now.writes);
+  write("cluster", `Cluster ${feed.now.cluster}\nServed by ${feed.now.node}, version ${feed.now.version}`);
+}
+
+function update() {
+  document.body.classList.toggle("disconnected", feed.isSilent);
+  document.body.classList.toggle("no-observer", feed.isDenied);
+  if (feed.isSilent) {
+    write("state", "not connected", "pill observed bad");
+    showNotice("bad", NO_ANSWER);
+  } else if (feed.isDenied) {
+    showNotice("", "");
+    if (!route.page) return location.replace(address({page: "keyspaces"}));
+  } else if (feed.polls.length) {
+    showCluster();
+  }
+  if (!document.hidden) patch(byId("page"), content());
+}
+
+function showFrame() {
+  const page = route.page || "overview";
+  const section = capitalized(page);
+  const title = route.name ? [link(address({page}), section), element("span", "", " / "), route.name] : section;
+  patch(byId("title"), title);
+  document.title = ["Quorate", section, route.name].filter(Boolean).join(" · ");
+  for (const tab of document.querySelectorAll("nav a")) tab.ariaCurrent = tab.hash === address({page}) ? "page" : null;
+  byId("browser").hidden = page !== "keys" || !route.name;
+  byId("filter").hidden = page !== "keyspaces" || !!route.name;
+  byId("filter").value = route.filter ?? "";
+}
+
+function navigate() {
+  const previous = route;
+  route = currentRoute();
+  showFrame();
+  // On the page of keys the focus stays in the list of keyspaces.
+  if (previous && (previous.page !== route.page || (previous.name !== route.name && route.page !== "keys"))) {
+    expireListings();
+    byId("page").replaceChildren();
+    byId("title").focus({preventScroll: true});
+    scrollTo(0, 0);
+  }
+  if (route.page === "keys") showKeys(route, previous);
+  update();
+}
+
 takeChanges(session.writes);
-follow(session.user);
-showKeys();
+setUpKeys();
+byId("skip").addEventListener("click", () => byId("title").focus());
+// Typing replaces the address, so that Back does not go through each letter.
+byId("filter").addEventListener("input", event => {
+  history.replaceState(null, "", address({...route, filter: event.target.value, from: undefined}));
+  navigate();
+});
+addEventListener("hashchange", navigate);
+document.addEventListener("visibilitychange", update);
+setInterval(() => feed.isDenied && update(), UPDATE_MILLIS);
+follow(session.user, update);
+navigate();

@@ -1,64 +1,96 @@
-// Shows the consensus groups: their sums, those that stand out, and the tenants.
+// Works out the health and the load of each group and of each of its replicas. The ring of a quorum
+// keyspace counts as a group without a leader.
 
-import {byId, cell, counted, element, growth, milliseconds, rowOf, size, whole, write} from "./text.js";
+import {growth} from "./text.js";
 
-const TONES = {healthy: "good", lagging: "warn", mending: "warn"};
+// The members report at slightly different times, so a busy replica seems to lag by less than this.
+const LAG_ENTRIES_MAX = 10000;
 
-function groupRow(group, now, before) {
-  const revision = moment => moment.groups.standingOut.find(one => one.number === group.number)?.revision;
-  const row = rowOf(group.number);
-  cell(row, group.keyspace || "all others", group.keyspace ? "" : "quiet");
-  cell(row, "").append(element("span", "pill " + (TONES[group.health] || "bad"), group.health));
-  cell(row, group.leader || "none");
-  cell(row, whole(group.term), "n");
-  cell(row, whole(group.revision), "n");
-  cell(row, growth(now, before, revision), "n");
-  cell(row, whole(group.lag), "n");
-  cell(row, size(group.storeBytes), "n");
-  return row;
+const REPLICA_TONES = {
+  leader: "good", follower: "good", learner: "good", candidate: "good", serving: "good",
+  waiting: "", unknown: "",
+  down: "bad", removed: "bad", corrupt: "bad", diverged: "bad",
+};
+
+// From the worst to the best.
+const HEALTH = {
+  lost: "bad", inconsistent: "bad", "no leader": "bad", unavailable: "bad",
+  degraded: "warn", unknown: "", deleting: "", healthy: "good",
+};
+const RANKS = Object.keys(HEALTH);
+
+export const healthNamed = word => ({word, tone: HEALTH[word], rank: RANKS.indexOf(word)});
+
+export const isRing = group => group.w !== undefined;
+
+export const groupName = ({keyspace, partition}) => partition === undefined ? keyspace : `${keyspace}/${partition}`;
+
+// What the members have reported on their replicas, by group and then by member.
+function reportedReplicas(stats) {
+  const byGroup = new Map();
+  for (const report of stats.reports) {
+    for (const replica of report.replicas ?? []) {
+      byGroup.set(replica.group, (byGroup.get(replica.group) ?? new Map()).set(report.id, replica));
+    }
+  }
+  return byGroup;
 }
 
-// A dash stands for what this node does not know: it holds no replica, or has had no call.
-function tenantRow(tenant, now, before) {
-  const of = moment => moment?.tenants.find(one => one.keyspace === tenant.keyspace);
-  const timed = tenant.timed - of(before)?.timed;
-  const isHeld = "keys" in tenant;
-  const row = rowOf(tenant.keyspace);
-  cell(row, growth(now, before, moment => of(moment)?.calls), "n");
-  cell(row, timed > 0 ? milliseconds((tenant.seconds - of(before).seconds) / timed * 1000) : "–", "n");
-  cell(row, isHeld ? whole(tenant.keys) : "–", "n");
-  cell(row, isHeld ? size(tenant.bytes) : "–", "n");
-  cell(row, !isHeld ? "–" : tenant.bytesMax ? size(tenant.bytesMax) : "none", "n");
-  return row;
+const greatest = (reported, figure) => Math.max(...[...reported?.values() ?? []].map(figure));
+
+// Grows by one with each write of a group.
+const writeCount = reported => greatest(reported, replica => replica.revision ?? replica.writes);
+
+function replicaState(member, reported, lag, hasLeader) {
+  if (!member) return "removed";
+  if (!member.up) return "down";
+  if (!member.report) return "unknown";
+  if (!reported) return "not open";
+  if (REPLICA_TONES[reported.state] === "bad") return reported.state;
+  if (!member.report.canWrite) return "cannot write";
+  // A replica is not at fault if its whole group has no leader.
+  if (reported.state === "no leader" && !hasLeader) return "waiting";
+  return lag > LAG_ENTRIES_MAX ? "catching up" : reported.state;
 }
 
-// The keyspaces of further groups that have a leader, as far as they stand out.
-export function writableGroups(now) {
-  return now.groups.standingOut.filter(one => one.keyspace && TONES[one.health]).map(one => one.keyspace);
+function health(group) {
+  const unknown = group.replicas.filter(replica => replica.state === "unknown").length;
+  const needed = Math.max(group.r, group.w);
+  if (group.deleting) return "deleting";
+  if (group.holders && group.replicas.every(replica => replica.state === "removed")) return "lost";
+  if (group.replicas.some(replica => replica.state === "diverged")) return "inconsistent";
+  if (isRing(group) && group.healthy + unknown < needed) return "unavailable";
+  if (!isRing(group) && !group.leader && !unknown) return "no leader";
+  if (group.healthy + unknown < group.copies) return "degraded";
+  return group.healthy < group.copies ? "unknown" : "healthy";
 }
 
-// A sentence about the worst of the further groups if it does not serve; otherwise undefined.
-export function troubleOfGroups(now) {
-  const worst = now.groups.standingOut.find(one => one.keyspace && !TONES[one.health]);
-  return worst && {
-    "divided": `The members hold different states of ${worst.keyspace}, so it takes no writes.`,
-    "unsound": `This node's state of ${worst.keyspace} is wrong. It serves no reads of it until that is replaced.`,
-    "no leader": `This node knows no leader for ${worst.keyspace}. Its writes and latest reads wait for one.`,
-  }[worst.health];
+function describeGroup(location, memberOf, reported) {
+  const ids = location.holders ?? [...memberOf.keys()];
+  const [leader] = ids.filter(id => memberOf.get(id)?.report && reported?.get(id)?.leads)
+    .sort((one, other) => reported.get(other).term - reported.get(one).term);
+  const applied = greatest(reported, replica => replica.applied);
+  const group = {name: groupName(location), copies: ids.length, ...location, leader};
+  group.replicas = ids.map(id => {
+    const own = memberOf.get(id)?.report && reported?.get(id);
+    const lag = applied - own?.applied;
+    const state = replicaState(memberOf.get(id), own, lag, leader !== undefined);
+    const tone = REPLICA_TONES[state] ?? "warn";
+    return {...own, id, group, lag, state, tone, isHealthy: tone === "good" || state === "waiting"};
+  });
+  group.healthy = group.replicas.filter(replica => replica.isHealthy).length;
+  group.health = healthNamed(health(group));
+  return group;
 }
 
-export function showGroups(now, before) {
-  const {held, led, leaderless, storeBytes, standingOut} = now.groups;
-  byId("groups-card").hidden = held < 2;
-  write("groups-sums", [
-    counted(held, "group"),
-    `${led} led by this node`,
-    `${leaderless} without a leader`,
-    `${growth(now, before, moment => moment.groups.revisions)} changes a second`,
-    size(storeBytes),
-    ...held > standingOut.length ? [`these ${standingOut.length} stand out`] : [],
-  ].join(" · "));
-  byId("groups").replaceChildren(...standingOut.map(group => groupRow(group, now, before)));
-  byId("tenants-card").hidden = now.tenants.length === 0;
-  byId("tenants").replaceChildren(...now.tenants.map(tenant => tenantRow(tenant, now, before)));
+// Group 1 comes first. `earlier` are older statistics, from which the rate of writes is measured.
+export function describeGroups(now, members, stats, earlier) {
+  const memberOf = new Map(members.map(member => [member.id, member]));
+  const [reported, reportedEarlier] = [stats, earlier].map(reportedReplicas);
+  const placed = new Map(now.placement.groups.map(group => [groupName({...group, partition: group.partition?.index}), group]));
+  return [{number: 1, name: "group 1"}, ...stats.groups].map(location => {
+    const group = describeGroup(location, memberOf, reported.get(location.number));
+    const counts = [reported, reportedEarlier].map(all => writeCount(all.get(group.number)));
+    return Object.assign(group, {writeRate: growth(...counts, stats.at - earlier.at), placement: placed.get(group.name)});
+  });
 }

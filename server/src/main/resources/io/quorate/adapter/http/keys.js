@@ -1,121 +1,86 @@
-// The key browser: the keyspaces, the keys of one keyspace as a tree, and the history of one key.
+// The page of keys: the keyspaces to choose from, and the keys of one keyspace as a tree.
 
-import {creator, editor, mayChange} from "./changes.js";
-import {summary, table} from "./listings.js";
-import {request} from "./session.js";
-import {base64Of, byId, bytesOf, counted, element, shown, size, textOf, whole} from "./text.js";
+import {address, currentRoute} from "./address.js";
+import {creator} from "./changes.js";
+import {byId, element, gauge, link, patch, small, withAttributes, write} from "./dom.js";
+import {showHistory} from "./history.js";
+import {LISTINGS, listingSummary, listingTable} from "./listings.js";
+import {query} from "./session.js";
+import {base64Of, bytesOf, counted, shown, size, whole} from "./text.js";
 
 const PERIOD_MILLIS = 5000;
-const DEFAULT = "default";
-let chosen = DEFAULT;
+const SLASH = 0x2f;
 
-// The numbers of the latest requests. The page ignores late answers to earlier ones.
+// The route that the page shows.
+let route;
+
+// The number of the latest search. The page ignores late answers to earlier ones.
 let lastSearch = 0;
-let lastLook = 0;
 let isToSearchAgain = false;
 
 // The names of the folders that are open. They stay open when the keys are read again.
 const opened = new Set();
 
-export async function ask(path, parameters) {
-  const query = new URLSearchParams({level: byId("level").value, ...parameters});
-  const answer = await request(`/console/${path}?${query}`);
-  const body = await answer.text();
-  if (!answer.ok) throw new Error(body.trim(), {cause: answer.status});
-  return JSON.parse(body);
-}
+const read = (path, parameters) => query(path, {keyspace: route.name, level: byId("level").value, ...parameters});
 
 // Keyspaces
 
-function share(of, max) {
-  const bar = element("span", "bar");
-  const fill = element("i", of > 0.9 * max ? "far" : "");
-  fill.style.width = Math.min(100, 100 * of / max) + "%";
-  bar.append(fill);
-  return bar;
+// Eventual reads work without a leader.
+const listKeyspaces = () => query("keyspaces", {level: "eventual"});
+
+function keyspaceItem({name, keys, bytes, keysMax, bytesMax, lost}) {
+  const figures = keys === undefined ? small(lost ? "lost" : "size unknown") : [
+    small(counted(keys, "key") + (keysMax ? ` of ${whole(keysMax)}` : "") + " · " + size(bytes) + (bytesMax ? ` of ${size(bytesMax)}` : "")),
+    keysMax ? gauge(keys, keysMax) : bytesMax > 0 && gauge(bytes, bytesMax),
+  ];
+  const choice = link(address({page: "keys", name, view: route.view, prefix: route.prefix}), element("b", "", name), figures);
+  return element("li", "", withAttributes(choice, {"data-name": name, "aria-current": name === route.name}));
 }
 
-function figures(keyspace) {
-  const {keys, bytes, keysMax, bytesMax} = keyspace;
-  if (keys === undefined) return element("small", "", keyspace.lost ? "lost" : "size unknown");
-  const line = element("small");
-  line.append(counted(keys, "key") + (keysMax ? ` of ${whole(keysMax)}` : "")
-    + " · " + size(bytes) + (bytesMax ? ` of ${size(bytesMax)}` : ""));
-  return line;
-}
-
-function keyspaceItem(keyspace) {
-  const item = element("li");
-  const button = element("button");
-  button.type = "button";
-  button.dataset.name = keyspace.name;
-  if (keyspace.name === chosen) button.setAttribute("aria-current", "true");
-  button.append(element("span", "name", keyspace.name), figures(keyspace));
-  const hasSize = keyspace.keys !== undefined;
-  if (hasSize && keyspace.keysMax) button.append(share(keyspace.keys, keyspace.keysMax));
-  else if (hasSize && keyspace.bytesMax) button.append(share(keyspace.bytes, keyspace.bytesMax));
-  button.addEventListener("click", () => choose(keyspace.name));
-  item.append(button);
-  return item;
-}
-
-function choose(name) {
-  chosen = name;
-  opened.clear();
-  for (const button of byId("keyspaces").querySelectorAll("button")) {
-    if (button.dataset.name === name) button.setAttribute("aria-current", "true");
-    else button.removeAttribute("aria-current");
-  }
-  search();
-}
-
-export async function showKeyspaces() {
+async function showKeyspaces() {
   const list = byId("keyspaces");
   try {
-    // Without a leader, this node can still show its own data.
-    const all = await ask("keyspaces", {}).catch(() => ask("keyspaces", {level: "eventual"}));
-    const focused = list.contains(document.activeElement) && document.activeElement.dataset.name;
-    list.replaceChildren(...all.keyspaces.map(keyspaceItem));
-    if (all.more) list.append(element("li", "quiet", "and more"));
-    if (focused) list.querySelector(`button[data-name="${CSS.escape(focused)}"]`)?.focus();
+    const {keyspaces, more} = await listKeyspaces();
+    patch(list, keyspaces.map(keyspaceItem), more && element("li", "", link(address({page: "keyspaces"}), "All keyspaces →")));
   } catch (failure) {
-    if (!list.childElementCount) list.replaceChildren(element("li", "bad", failure.message));
+    patch(list, element("li", "bad", failure.message));
   }
+}
+
+// An address without a keyspace leads to the first that the user may see.
+async function chooseKeyspace() {
+  const first = await listKeyspaces().then(all => all.keyspaces[0]?.name, () => undefined);
+  const {page, name} = currentRoute();
+  if (page === "keys" && !name) location.replace(address({...currentRoute(), name: first ?? "default"}));
 }
 
 // Keys
 
-function say(text, className) {
-  byId("found").textContent = text;
-  byId("found").className = className || "";
-}
-
-export async function search() {
+async function search() {
   const number = ++lastSearch;
-  lastLook++; // A late answer about a key may be of another keyspace.
-  const prefix = base64Of(new TextEncoder().encode(byId("prefix").value));
-  const view = byId("view").value;
-  say("Looking …");
-  byId("history").replaceChildren();
-  byId("browser").classList.toggle("listing", view !== "keys");
+  const prefix = base64Of(new TextEncoder().encode(route.prefix ?? ""));
+  const view = LISTINGS.has(route.view) ? route.view : undefined;
+  write("found", "Searching …");
+  byId("browser").classList.toggle("listing", !!view);
   try {
-    const found = await ask(view, {keyspace: chosen, prefix});
-    const items = view === "keys" ? await level(prefix, 0, found) : [];
+    const found = await read(view ?? "keys", {prefix});
+    const items = view ? [] : await level(prefix, 0, found);
     if (number !== lastSearch) return;
-    say(view === "keys" ? sum(found) : summary(view, found));
+    write("found", view ? listingSummary(view, found) : summary(found));
     byId("keys").replaceChildren(...items);
-    byId("listing").replaceChildren(view === "keys" ? "" : table(view, found));
+    byId("listing").replaceChildren(view ? listingTable(view, found) : "");
+    markChosenKey();
     isToSearchAgain = false;
   } catch (failure) {
     if (number !== lastSearch) return;
-    isToSearchAgain = failure.cause !== 403 && view === "keys";
-    say(failure.message, "bad");
+    isToSearchAgain = failure.cause !== 403 && !view;
+    write("found", failure.message, "bad");
     byId("keys").replaceChildren();
     byId("listing").replaceChildren();
   }
 }
 
-function sum(found) {
+function summary(found) {
   const folders = found.keys.filter(its => its.folder).length;
   const keys = found.keys.length - folders;
   const counts = [folders && counted(folders, "folder"), (keys || !folders) && counted(keys, "key")];
@@ -124,12 +89,9 @@ function sum(found) {
 }
 
 function buttonItem(className, content, onClick) {
-  const item = element("li");
-  const button = element("button", className);
-  button.type = "button";
-  button.append(content);
+  const button = withAttributes(element("button", className, content), {type: "button"});
+  const item = element("li", "", button);
   button.addEventListener("click", () => onClick(button, item));
-  item.append(button);
   return item;
 }
 
@@ -141,17 +103,17 @@ async function level(prefix, hidden, found) {
     items.push(its.folder ? await folderItem(its.key, name) : keyItem(its.key, name));
   }
   if (!found.more) return items;
-  return [...items, buttonItem("more quiet", "Show more", async (button, item) => {
+  return [...items, buttonItem("quiet", "Show more", async (button, item) => {
     button.disabled = true;
     const next = await page(prefix, hidden, found.keys.at(-1).key);
     item.replaceWith(...next);
-    next[0]?.querySelector("button")?.focus();
+    next[0]?.querySelector("a, button")?.focus();
   })];
 }
 
 async function page(prefix, hidden, after) {
   try {
-    return await level(prefix, hidden, await ask("keys", {keyspace: chosen, prefix, after}));
+    return await level(prefix, hidden, await read("keys", {prefix, after}));
   } catch (failure) {
     return [element("li", "bad", failure.message)];
   }
@@ -174,91 +136,74 @@ async function folderItem(folder, name) {
 
 // A key may be named like its folder.
 function keyItem(key, name) {
-  const item = buttonItem("bytes", name.textContent ? name : ".", button => showHistory(button, key));
-  item.firstChild.dataset.key = key;
-  return item;
+  const choice = link(address({...route, key}), name.textContent ? name : ".");
+  return element("li", "", withAttributes(choice, {class: "bytes", "data-key": key, "aria-current": key === route.key}));
 }
 
-// A quorum keyspace has no revisions. Its values stand side by side.
-function place(of, index, all) {
-  if (of.modified) return `revision ${whole(of.modified)} · version ${whole(of.version)}`;
-  return all.length > 1 ? `sibling ${index + 1} of ${all.length}` : "value";
+function markChosenKey() {
+  byId("keys").querySelector("[aria-current]")?.removeAttribute("aria-current");
+  byId("keys").querySelector(`[data-key="${route.key}"]`)?.setAttribute("aria-current", true);
 }
 
-function version(of, index, all) {
-  const article = element("article");
-  const bytes = bytesOf(of.value);
-  const isCut = bytes.length < of.bytes;
-  const value = element("pre", "bytes");
-  value.append(shown(bytes, isCut));
-  if (of.bytes === 0) value.append(element("span", "quiet", "empty"));
-  article.append(
-    element("p", "quiet", `${place(of, index, all)} · ${size(of.bytes)}`),
-    value);
-  if (isCut) article.append(element("p", "quiet", `only the first ${size(bytes.length)} are shown`));
-  return article;
+function openFoldersOf(key) {
+  const bytes = bytesOf(key);
+  bytes.forEach((byte, index) => {
+    if (byte === SLASH) opened.add(base64Of(bytes.slice(0, index + 1)));
+  });
 }
 
-// The value as text, or undefined if it is cut or not text.
-function editable(newest) {
-  if (!newest) return undefined;
-  const bytes = bytesOf(newest.value);
-  return bytes.length === newest.bytes ? textOf(bytes) : undefined;
-}
-
-// Reads the keys again, and opens the one that was open.
-async function refresh() {
-  const looked = byId("keys").querySelector("[aria-current]")?.dataset.key;
-  await search();
+function refresh() {
+  search();
   showKeyspaces();
-  byId("keys").querySelector(`[data-key="${looked}"]`)?.click();
+  showHistory(route.name, route.key, refresh);
 }
 
-async function showHistory(button, key) {
-  const number = ++lastLook;
-  for (const other of byId("keys").querySelectorAll("[aria-current]")) other.removeAttribute("aria-current");
-  button.setAttribute("aria-current", "true");
-  const title = element("h3", "bytes");
-  title.append(shown(bytesOf(key), false));
-  try {
-    const found = await ask("history", {keyspace: chosen, key});
-    if (number !== lastLook) return;
-    const versions = found.keys.map(version);
-    if (!versions.length) versions.push(element("p", "quiet", "This key no longer exists."));
-    else if (found.more) versions.push(element("p", "quiet", "Earlier versions are not shown."));
-    const parts = [title, ...versions];
-    if (mayChange()) parts.splice(1, 0, editor(chosen, key, editable(found.keys[0]), refresh));
-    byId("history").replaceChildren(...parts);
-  } catch (failure) {
-    if (number === lastLook) byId("history").replaceChildren(title, element("p", "bad", failure.message));
+// `previous` is the route that the console showed before, on any page.
+export function showKeys(next, previous) {
+  if (!next.name) return chooseKeyspace();
+  route = next;
+  const isSameTree = ["page", "name", "view", "prefix"].every(field => next[field] === previous?.[field]);
+  if (isSameTree && (!next.key || byId("keys").querySelector(`[data-key="${next.key}"]`))) {
+    markChosenKey();
+    return showHistory(next.name, next.key, refresh);
   }
+  if (next.name !== previous?.name) opened.clear();
+  if (next.key) openFoldersOf(next.key);
+  byId("view").value = LISTINGS.has(next.view) ? next.view : "keys";
+  byId("prefix").value = next.prefix ?? "";
+  byId("keys").replaceChildren();
+  byId("listing").replaceChildren();
+  write("outcome", "");
+  refresh();
 }
 
-// The arrow keys move from one button to the next.
+function submitSearch(event) {
+  event.preventDefault();
+  const view = byId("view").value;
+  const wanted = address({page: "keys", name: currentRoute().name, view: view !== "keys" && view, prefix: byId("prefix").value});
+  if (route && wanted === address({...route, key: undefined})) refresh();
+  else location.hash = wanted;
+}
+
+// The arrow keys move from one item of a list to the next.
 function walkable(list) {
   list.addEventListener("keydown", event => {
     const step = {ArrowDown: 1, ArrowUp: -1}[event.key];
     if (!step) return;
-    const all = [...list.querySelectorAll("button")];
+    const all = [...list.querySelectorAll("a, button")];
     all[all.indexOf(document.activeElement) + step]?.focus();
     event.preventDefault();
   });
 }
 
-export function showKeys() {
-  byId("search").addEventListener("submit", event => {
-    event.preventDefault();
-    search();
-    showKeyspaces();
-  });
-  for (const choice of ["level", "view"]) byId(choice).addEventListener("change", () => search());
-  creator(() => chosen, refresh);
+export function setUpKeys() {
+  byId("search").addEventListener("submit", submitSearch);
+  for (const choice of ["level", "view"]) byId(choice).addEventListener("change", submitSearch);
+  creator(() => currentRoute().name, refresh);
   walkable(byId("keyspaces"));
   walkable(byId("keys"));
-  search();
-  showKeyspaces();
   setInterval(() => {
-    if (document.hidden) return;
+    if (document.hidden || byId("browser").hidden) return;
     showKeyspaces();
     if (isToSearchAgain) search();
   }, PERIOD_MILLIS);

@@ -1,43 +1,45 @@
-// Shows the placed groups by members, with their moves and what blocks them.
+// Shows where a group's replicas are, how they fare, and how they move.
 
-import {byId, cell, rowOf} from "./text.js";
+import {address} from "./address.js";
+import {element, link, pill, small, withAttributes} from "./dom.js";
+import {size, whole} from "./text.js";
 
-const mebibytes = bytes => `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+// Group 1 has no page of its own. It holds the keyspace `default`, which cannot be deleted.
+export const groupLink = group => link(address({page: "keyspaces", name: group.keyspace ?? "default"}), group.name);
 
-function role({replicas, learners, leader, move}, id) {
-  if (move?.to === id) return "joining";
-  if (!replicas.split(",").includes(id)) return "";
-  const follower = learners.split(",").includes(id) ? "learner" : "replica";
-  return (leader === id ? "leader" : follower) + (move?.from === id ? ", leaving" : "");
+// The replicas of a quorum keyspace have no log, and so no revision and no lag.
+export const replicaColumns = haveLogs => [
+  {title: "State", cell: replica => pill({word: replica.state, tone: replica.tone})},
+  haveLogs ? [
+    {title: "Revision", className: "number optional", cell: replica => whole(replica.revision)},
+    {title: "Lag", className: "number", cell: replica => whole(replica.lag)},
+  ] : {title: "Keys", className: "number", cell: replica => whole(replica.keys)},
+  {title: "Size", className: "number", cell: replica => size(replica.storeBytes ?? replica.bytes)},
+];
+
+// A link to a member, in the tone of its replica, and with a remark such as the replica's state.
+export function chip(id, tone, remark) {
+  return withAttributes(element("a", "chip " + tone, remark ? `${id} ${remark}` : id), {href: address({page: "members", name: id})});
 }
 
-function note({replicas, move, obstacle, bytes}) {
-  if (!replicas && !move && !obstacle) return "lost: see kvctl keyspace recover";
-  if (obstacle || !move) return obstacle ?? "";
-  const copied = move.stage === "copying" ? `, ${mebibytes(move.bytes)} of ${mebibytes(bytes)}` : "";
-  return `${move.reason}: ${move.stage}${copied}`;
+export function replicaChips({replicas, placement}) {
+  const move = placement?.move;
+  const remark = ({id, state}) => [!["follower", "serving"].includes(state) && state, move?.from === id && state !== "leaving" && "leaving"];
+  return element("div", "chips",
+    replicas.map(replica => chip(replica.id, replica.tone, remark(replica).filter(Boolean).join(", "))),
+    !!move?.to && !replicas.some(({id}) => id === move.to) && chip(move.to, "", "joining"));
 }
 
-function groupRow(group, members) {
-  const row = rowOf(group.keyspace + (group.partition ? ` #${group.partition.index}` : ""));
-  cell(row, `${group.up} of ${group.copies}`);
-  members.forEach(({id}) => cell(row, role(group, id)));
-  cell(row, note(group));
-  return row;
+// How many of a group's copies are known to be healthy.
+export function copies({healthy, copies: wanted, health}) {
+  if (health.word === "unknown") return small(`${healthy || "?"} of ${wanted} known`);
+  return element("span", health.tone === "good" ? "" : health.tone, `${Math.min(healthy, wanted)} of ${wanted}`);
 }
 
-function heading(text) {
-  const title = document.createElement("th");
-  title.scope = "col";
-  title.textContent = text;
-  return title;
-}
-
-export function showPlacement(now) {
-  const {members, groups, paused} = now.placement;
-  const names = members.map(({id, state}) => state ? `${id} (${state})` : id);
-  byId("placement-card").hidden = groups.length === 0;
-  byId("placement-note").textContent = paused ? "the planner is paused" : "";
-  byId("placement-head").replaceChildren(...["Keyspace", "Copies up", ...names, "Move"].map(heading));
-  byId("placement").replaceChildren(...groups.map(group => groupRow(group, members)));
+// A group's move, or what blocks it; undefined if there is neither.
+export function moveNote({placement, health}) {
+  if (health.word === "lost") return "see kvctl keyspace recover";
+  const {move, obstacle, bytes} = placement ?? {};
+  if (obstacle || !move) return obstacle;
+  return `${move.reason}: ${move.stage}` + (move.stage === "copying" ? `, ${size(move.bytes)} of ${size(bytes)}` : "");
 }

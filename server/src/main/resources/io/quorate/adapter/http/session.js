@@ -1,7 +1,8 @@
 // Signing in, while users are on. The token or API key lies in this tab's sessionStorage, and
 // travels as a header. A cookie would also go to the other ports of this host.
 
-import {byId, write} from "./text.js";
+import {NO_ANSWER, showNotice} from "./banner.js";
+import {byId, write} from "./dom.js";
 
 const SECRET = "quorate-secret";
 const AGAIN_MILLIS = 2000;
@@ -25,6 +26,14 @@ export async function request(path, options) {
   const answer = await send(path, options);
   if (answer.status === 401) signOut();
   return answer;
+}
+
+// Reads the JSON of a route. The error of a refusal has the HTTP status as its cause.
+export async function query(route, parameters, options) {
+  const answer = await request(`/console/${route}?${new URLSearchParams(parameters)}`, options);
+  const body = await answer.text();
+  if (!answer.ok) throw new Error(body.trim(), {cause: answer.status});
+  return JSON.parse(body);
 }
 
 async function secretOfForm() {
@@ -58,18 +67,13 @@ function askForSecret() {
   });
 }
 
-function notice(text) {
-  write("notice", text, "bad");
-  byId("notice").hidden = !text;
-}
-
 // Waits until the node lets this page in. Returns who the user is, and whether keys may be changed.
 export async function openSession() {
   for (let isTyped = false; ;) {
     try {
       const answer = await send("/console/session");
       const text = (await answer.text()).trim();
-      notice(answer.ok || answer.status === 401 ? "" : text);
+      showNotice("bad", answer.ok || answer.status === 401 ? "" : text);
       if (answer.ok) return begin(JSON.parse(text));
       document.body.classList.add("signed-out");
       if (answer.status !== 401) {
@@ -81,7 +85,7 @@ export async function openSession() {
       await askForSecret();
       isTyped = true;
     } catch {
-      notice("This node does not answer. The page continues as soon as it does.");
+      showNotice("bad", NO_ANSWER);
       await pause();
     }
   }

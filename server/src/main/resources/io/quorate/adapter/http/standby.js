@@ -1,6 +1,6 @@
 // Shows the sites, and the lag of each standby site.
 
-import {byId, cell, rowOf} from "./text.js";
+import {card, table} from "./dom.js";
 
 const LAGS_MAX = 5;
 
@@ -18,17 +18,13 @@ function lagsText(lags) {
     .join(", ");
 }
 
-function siteRow(site) {
-  const row = rowOf(site.name);
-  cell(row, site.primary ? "primary" : "standby");
-  cell(row, site.members.map(memberText).join(", "));
-  cell(row, lagsText(site.lags));
-  return row;
-}
-
-export function showStandby(now) {
-  const {sites, fence, rings} = now.standby;
-  byId("standby-card").hidden = sites.length < 2 && !fence;
-  byId("standby-note").textContent = fence ? `this node ${fence}` : rings && `without a standby: ${rings}`;
-  byId("standby").replaceChildren(...sites.map(siteRow));
+export function sitesCard({node, standby: {sites, fence, rings}}) {
+  if (sites.length < 2 && !fence) return undefined;
+  const note = fence ? `${node} ${fence}` : rings && `without a standby: ${rings}`;
+  return card({id: "sites", title: "Sites", note}, table("Sites", [
+    {title: "Site", cell: site => site.name},
+    {title: "Role", cell: site => site.primary ? "primary" : "standby"},
+    {title: "Members", className: "wraps", cell: site => site.members.map(memberText).join(", ")},
+    {title: "Greatest lags", className: "wraps", cell: site => lagsText(site.lags)},
+  ], sites));
 }

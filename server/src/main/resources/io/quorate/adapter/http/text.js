@@ -1,64 +1,51 @@
 // Shows numbers and bytes to people.
 
-export const byId = id => document.getElementById(id);
+import {element} from "./dom.js";
 
-export function element(name, className, text) {
-  const made = document.createElement(name);
-  if (className) made.className = className;
-  if (text !== undefined) made.textContent = text;
-  return made;
+// Makes a formatter leave an unknown value undefined.
+const ifKnown = format => value => Number.isFinite(value) ? format(value) : undefined;
+
+const GROUPED = new Intl.NumberFormat("en-US");
+
+export const whole = ifKnown(GROUPED.format);
+
+export const capitalized = word => word[0].toUpperCase() + word.slice(1);
+
+export const timeOfDay = millis => new Date(millis).toTimeString().slice(0, 8);
+
+export const sum = (all, figure) => all.reduce((total, one) => total + figure(one), 0);
+
+// The first few of a list, for a sentence.
+export function some(all, separator = ", ") {
+  return all.slice(0, 3).join(separator) + (all.length > 3 ? `${separator}and ${whole(all.length - 3)} more` : "");
 }
-
-export function cell(row, text, className) {
-  const made = element("td", className, text);
-  row.append(made);
-  return made;
-}
-
-export function rowOf(title, className) {
-  const row = element("tr", className);
-  const head = element("th", "id", title);
-  head.scope = "row";
-  row.append(head);
-  return row;
-}
-
-export function write(id, text, className) {
-  const to = byId(id);
-  if (to.textContent !== text) to.textContent = text;
-  to.className = className || "";
-}
-
-export const whole = number => Number(number).toLocaleString("en-US");
 
 export function counted(number, one) {
   return `${whole(number)} ${one}${number === 1 ? "" : "s"}`;
 }
 
-export function size(bytes) {
+export const size = ifKnown(bytes => {
   if (bytes < 1024) return bytes + " B";
   const units = ["KiB", "MiB", "GiB", "TiB"];
   let unit = -1;
   let value = bytes;
   do { value /= 1024; unit++; } while (value >= 1024 && unit < 3);
   return value.toFixed(value < 10 ? 1 : 0) + " " + units[unit];
+});
+
+export const rate = ifKnown(value => value < 10 && value > 0 ? value.toFixed(1) : whole(Math.round(value)));
+
+// By how much a counter has grown in a second; undefined if a reading is missing, or the counter fell.
+export function growth(count, earlierCount, millis) {
+  const perSecond = (count - earlierCount) * 1000 / millis;
+  return Number.isFinite(perSecond) && perSecond >= 0 ? perSecond : undefined;
 }
 
-export function rate(value) {
-  return value < 10 && value > 0 ? value.toFixed(1) : whole(Math.round(value));
-}
-
-// How fast a figure has grown between two moments. It may be undefined in the earlier one.
-export function growth(now, before, figure) {
-  const perSecond = before && (figure(now) - figure(before)) * 1000 / (now.at - before.at);
-  return Number.isFinite(perSecond) && perSecond >= 0 ? rate(perSecond) : "–";
-}
-
-export function milliseconds(value) {
+export const milliseconds = ifKnown(value => {
   if (value === 0) return "0 ms";
   if (value < 1) return value.toFixed(2) + " ms";
   return value < 100 ? value.toFixed(1) + " ms" : whole(Math.round(value)) + " ms";
-}
+});
 
 export function seconds(value) {
   return value < 1 ? Math.round(value * 1000) + " ms" : value.toFixed(1) + " s";

@@ -1,18 +1,18 @@
 // Shows the transactions across groups.
 
-import {byId, cell, rowOf, whole} from "./text.js";
+import {card, table} from "./dom.js";
+import {whole} from "./text.js";
 
-function transactionRow(txn) {
-  const row = rowOf(txn.id);
-  for (const text of [txn.stage, txn.groups, txn.waitsFor]) cell(row, text);
-  cell(row, txn.ageSeconds.toFixed(1) + " s", "n");
-  return row;
-}
-
-export function showTransactions(now) {
+export function transactionsCard({now, nameOf}) {
   const {open, committed, aborted, oldest} = now.transactions;
-  byId("transactions-card").hidden = open + committed + aborted === 0;
-  byId("transactions-counts").textContent =
-    `${whole(open)} open; ${whole(committed)} committed and ${whole(aborted)} aborted at this node`;
-  byId("transactions").replaceChildren(...oldest.map(transactionRow));
+  if (open + committed + aborted === 0) return undefined;
+  const names = numbers => numbers.replace(/\d+/g, nameOf);
+  const note = `${whole(open)} open; ${whole(committed)} committed and ${whole(aborted)} aborted at ${now.node}`;
+  return card({id: "transactions", title: "Transactions across groups", note}, open > 0 && table("Open transactions", [
+    {title: "Oldest open ones", cell: txn => txn.id},
+    {title: "Stage", cell: txn => txn.stage},
+    {title: "Groups", cell: txn => names(txn.groups)},
+    {title: "Waits for", cell: txn => names(txn.waitsFor)},
+    {title: "Age", className: "number", cell: txn => txn.ageSeconds.toFixed(1) + " s"},
+  ], oldest));
 }

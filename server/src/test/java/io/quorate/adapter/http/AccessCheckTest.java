@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,9 @@ final class AccessCheckTest {
     private static final HealthProbe NO =
             () -> CompletableFuture.completedStage(new HealthProbe.Result.No("n2 leads"));
 
-    private static final class EverybodyIsRoot implements Authority {
+    private final List<Authority.Permission> demanded = new ArrayList<>();
+
+    private final class EverybodyIsRoot implements Authority {
 
         @Override
         public boolean areUsersOn() {
@@ -34,6 +37,7 @@ final class AccessCheckTest {
 
         @Override
         public CompletionStage<String> admit(Visitor visitor, Permission demand, String path) {
+            demanded.add(demand);
             return CompletableFuture.completedStage("root");
         }
 
@@ -82,6 +86,13 @@ final class AccessCheckTest {
                 "passwords, tokens and API keys are taken only over https, or from loopback\n",
                 plain.text());
         assertEquals(200, reply(method, path, "https", "localhost").status().code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/console/stats, OBSERVE", "/console/keyspaces, SIGNED_IN"})
+    void onlyObserversSeeTheWholeCluster(String path, Authority.Permission permission) {
+        assertEquals(200, reply("GET", path, "https", "localhost").status().code());
+        assertEquals(List.of(permission), demanded);
     }
 
     @Test

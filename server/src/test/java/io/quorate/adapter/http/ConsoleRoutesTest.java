@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
 
 @Timeout(60)
 class ConsoleRoutesTest {
@@ -94,13 +95,17 @@ class ConsoleRoutesTest {
     @ParameterizedTest
     @CsvSource({
         "/console, 200, <title>Quorate</title>",
-        "/console/console.js, 200, /console/events",
-        "/console/charts.js, 200, export function draw",
+        "/console/feed.js, 200, /console/events",
+        "/console/charts.js, 200, export function charts",
         "/console/keys.js, 200, export function showKeys",
-        "/console/members.js, 200, export function showMembers",
+        "/console/members.js, 200, export function membersPage",
         "/console/text.js, 200, export function shown",
         "/console/console.css, 200, prefers-color-scheme",
-        "/console/keyspaces, 200, keyspaces LINEARIZABLE",
+        "/console/keyspaces, 200, 200 keyspaces LINEARIZABLE",
+        "/console/keyspaces?all=true, 200, 2147483647 keyspaces",
+        "/console/stats, 200, Stats[samplesMax=5]",
+        "/console/stats?all=true, 200, Stats[samplesMax=2147483647]",
+        "/console/roles, 200, Roles[]",
         "/console/keys?prefix=dXNlci8, 200, keys /user/ LINEARIZABLE",
         "/console/keys?keyspace=o&prefix=, 200, keys o/ LINEARIZABLE",
         "/console/history?keyspace=a%26b&key=aw==&level=eventual, 200, history a&b/k EVENTUAL",
@@ -115,6 +120,24 @@ class ConsoleRoutesTest {
             assertTrue(response.status().startsWith("HTTP/1.1 " + code), response.status());
             assertTrue(response.body().contains(body), response.body());
         }
+    }
+
+    @Test
+    void everyScriptThatThePageImportsIsServed() throws IOException {
+        var imports = Pattern.compile("from \"\\./(.+)\";");
+        var scripts = new ArrayList<>(List.of("console.js"));
+        try (RawClient client = connect()) {
+            for (int i = 0; i < scripts.size(); i++) {
+                RawClient.Response response = client.get("/console/" + scripts.get(i));
+                assertEquals("HTTP/1.1 200 OK", response.status(), scripts.get(i));
+                imports.matcher(response.body())
+                        .results()
+                        .map(found -> found.group(1))
+                        .filter(name -> !scripts.contains(name))
+                        .forEach(scripts::add);
+            }
+        }
+        assertTrue(scripts.contains("rings.js"), scripts.toString());
     }
 
     @Test

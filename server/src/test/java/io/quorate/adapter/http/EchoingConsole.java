@@ -17,10 +17,16 @@ class EchoingConsole implements Console {
     public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
         return CompletableFuture.completedStage(
                 switch (question) {
-                    case Query.Keyspaces(var level) -> "keyspaces " + level;
+                    case Query.Keyspaces(int countMax, var level) ->
+                            countMax + " keyspaces " + level;
                     case Query.Keys(String keyspace, byte[] prefix, _, var level) ->
                             "keys " + keyspace + "/" + text(prefix) + " " + level;
-                    case Query.Leases _, Query.Locks _, Query.Users _ -> question.toString();
+                    case Query.Leases _,
+                            Query.Locks _,
+                            Query.Users _,
+                            Query.Roles _,
+                            Query.Stats _ ->
+                            question.toString();
                     case Query.History(String keyspace, byte[] key, var level) ->
                             "history " + keyspace + "/" + text(key) + " " + level;
                 });

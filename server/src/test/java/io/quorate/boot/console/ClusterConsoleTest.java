@@ -60,5 +60,7 @@ final class ClusterConsoleTest {
             assertTrue(member.contains("\"why\":\"n1 answers at its address\""), member);
             assertFalse(member.contains("\"role\""), member);
         }
+        String stats = nodes.http(1, "GET /console/stats HTTP/1.1");
+        assertTrue(stats.contains("{\"id\":\"n2\",\"why\":\"n1 answers at its address\"}"), stats);
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -43,7 +44,7 @@ final class Chromium implements AutoCloseable {
     private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
     private int lastCall;
 
-    /** Opens a page, in light colours. */
+    /** Opens a page of 1440 by 900 pixels, in light colours. */
     Chromium(Path program, Path directory, String address) {
         int port = FreePorts.take();
         try {
@@ -60,7 +61,6 @@ final class Chromium implements AutoCloseable {
                                     "--disable-background-networking",
                                     "--disable-component-update",
                                     "--hide-scrollbars",
-                                    "--window-size=1440,1320",
                                     "--user-data-dir=" + directory.resolve("chromium-" + port),
                                     "--remote-debugging-port=" + port,
                                     "about:blank")
@@ -76,6 +76,7 @@ final class Chromium implements AutoCloseable {
                         .buildAsync(URI.create(pageSocket(port)), new Listener())
                         .join();
         prefer("light");
+        resize(1440, 900);
         go(address);
     }
 
@@ -86,6 +87,40 @@ final class Chromium implements AutoCloseable {
                 "{\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\""
                         + scheme
                         + "\"}]}");
+    }
+
+    void resize(int width, int height) {
+        call(
+                "Emulation.setDeviceMetricsOverride",
+                "{\"width\":%d,\"height\":%d,\"deviceScaleFactor\":1,\"mobile\":false}"
+                        .formatted(width, height));
+    }
+
+    enum Key {
+        TAB("Tab", 9),
+        ENTER("Enter", 13),
+        DOWN("ArrowDown", 40);
+
+        private final String domName;
+        private final int code;
+
+        Key(String domName, int code) {
+            this.domName = domName;
+            this.code = code;
+        }
+    }
+
+    void press(Key key) {
+        for (String type : List.of("keyDown", "keyUp"))
+            call(
+                    "Input.dispatchKeyEvent",
+                    "{\"type\":\"%s\",\"key\":\"%s\",\"windowsVirtualKeyCode\":%d}"
+                            .formatted(type, key.domName, key.code));
+    }
+
+    /** Types a text without quotes or backslashes into the element that has the focus. */
+    void type(String text) {
+        call("Input.insertText", "{\"text\":\"" + text + "\"}");
     }
 
     private String pageSocket(int port) {
@@ -115,6 +150,13 @@ final class Chromium implements AutoCloseable {
         await("!window.isLeft");
     }
 
+    /** Loads the page again at its current address. */
+    void reload() {
+        await("window.isLeft = true");
+        call("Page.reload", "{}");
+        await("!window.isLeft");
+    }
+
     /** The value of an expression in the page, as text. */
     String evaluate(String expression) {
         String response = evaluateRaw(expression);
@@ -124,7 +166,7 @@ final class Chromium implements AutoCloseable {
     }
 
     private String evaluateRaw(String expression) {
-        String quoted = expression.replace("\\", "\\\\").replace("\"", "\\\"");
+        String quoted = expression.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
         return call(
                 "Runtime.evaluate",
                 "{\"expression\":\"String(" + quoted + ")\",\"returnByValue\":true}");

@@ -1,7 +1,8 @@
 package io.quorate.deploy.monitoring;
 
+import static io.quorate.deploy.monitoring.ConsolePage.textOf;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
@@ -15,6 +16,7 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.monitoring.Chromium.Key;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,21 +24,17 @@ import org.junit.jupiter.api.Timeout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * The console of a real node in a real browser, while its cluster has trouble. It leaves pictures
- * of it in {@code target/console}: those of docs/operators/console.md are made with {@code
- * -Dquorate.moments=110}.
+ * of the pages in {@code target/console}.
  */
 @EmbeddedNodes
 class ConsoleIT {
 
-    /** For how many seconds the healthy cluster is watched before its picture is taken. */
-    private static final int MOMENTS = Integer.getInteger("quorate.moments", 3);
-
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String MOMENTS_SHOWN = "Number(document.body.dataset.moments) >= ";
 
     /** More folders than a page has. */
     private static final int MANY = 230;
@@ -48,94 +46,216 @@ class ConsoleIT {
     private final Path directory = Distribution.freshDirectory("console-browser");
     private final Path pictures = Distribution.home().resolveSibling("console");
 
+    private Chromium browser;
+    private ConsolePage page;
+
     @Test
     @Timeout(900)
     void itShowsTheClusterHealthyWithOneDownAndWithoutALeader() {
         try (var cluster = LocalCluster.startedWithStableLeader("console", 3)) {
             fill(cluster);
             KvdNode shown = cluster.awaitLeader();
-            try (var browser = new Chromium(program, directory, page(shown))) {
+            try (var started = new Chromium(program, directory, ConsolePage.url(shown))) {
+                browser = started;
+                page = new ConsolePage(browser);
                 try (var _ = new RecordingWriter(cluster.endpoints());
-                        var _ = new Reader(shown)) {
-                    showsItHealthy(cluster, browser);
+                        var _ = new Reader(cluster.node(shown.id().equals("n2") ? "n3" : "n2"))) {
+                    showsItHealthy(cluster);
                 }
-                showsItsTrouble(cluster, browser);
+                showsItsTrouble(cluster);
             }
         }
     }
 
-    private void showsItHealthy(LocalCluster cluster, Chromium browser) {
-        browser.await(text("state", "healthy"));
-        browser.await(text("n-up", "3 of 3"));
-        browser.await(text("n-states", "alike"));
+    private void showsItHealthy(LocalCluster cluster) {
+        assertShowsTheOverview();
+        assertShowsMembers(cluster);
+        assertShowsKeyspaces();
+        page.click("nav", "Keys");
+        page.awaitAddress("#/keys/default");
+        assertShowsHostileKeysAsText();
+        assertReadsTheKeyspaceThatIsChosen();
+        assertShowsSiblings();
+        page.choose("default");
+        assertShowsPages();
+        assertShowsLeasesAndLocks(cluster);
+        assertKeysHaveAddresses();
+        assertOffersNoChanges();
+        assertWorksByKeyboard();
+        assertEachPageFitsANarrowDarkScreen();
+    }
+
+    private void assertShowsTheOverview() {
+        page.awaitText("#state", "healthy");
+        page.awaitText("#n-up", "3 of 3");
+        page.awaitText("#n-replicas", "9 of 9");
+        page.awaitText("#n-states", "consistent");
+        browser.await("/^[0-9]+%$/.test(" + textOf("#n-disk") + ")");
+        // All reads go to another member than the one that serves the page.
+        browser.await("parseFloat(" + textOf("#calls .legend b") + ") > 5");
+        page.awaitPart("#n-p99", " ms");
+        assertFitsTheScreen();
+        browser.screenshot(pictures.resolve("overview.png"));
+    }
+
+    private void assertFitsTheScreen() {
+        assertEquals("900", browser.evaluate("document.documentElement.scrollHeight"));
+    }
+
+    private void assertShowsMembers(LocalCluster cluster) {
+        page.click("#members", "n2");
+        page.awaitAddress("#/members/n2");
+        page.awaitText("#n-status", "up");
+        page.awaitCount("#replicas .pill.good", 3);
+        page.back();
+        page.awaitText("#title", "Overview");
+
+        page.click("nav", "Members");
+        page.awaitCount("#member-list tbody tr", 3);
         cluster.node("n1")
                 .await(
                         TIMEOUT,
                         "or another is shown as the leader that it is",
-                        () ->
-                                cluster.awaitLeader()
-                                        .id()
-                                        .equals(browser.evaluate(textOf("n-leader"))));
-        assertShowsHostileKeysAsText(browser);
-        assertReadsTheKeyspaceThatIsChosen(browser);
-        assertShowsGroupsAndSiblings(browser);
-        click(browser, "keyspaces", "default");
-        assertShowsPages(browser);
-        assertShowsLeasesAndLocks(cluster, browser);
-        look(browser, "user/");
-        click(browser, "keys", "user/1002");
-        browser.await("document.querySelectorAll('#history article').length === 3");
-        assertOffersNoChanges(browser);
-        browser.await(MOMENTS_SHOWN + MOMENTS);
-        browser.screenshot(pictures.resolve("console.png"));
+                        () -> cluster.awaitLeader().id().equals(page.text("#n-leader")));
+    }
 
+    /** The selector of a keyspace's row in the table. */
+    private static String row(String keyspace) {
+        return "#keyspace-list tr:has([href='#/keyspaces/" + keyspace + "'])";
+    }
+
+    private void assertShowsKeyspaces() {
+        page.click("nav", "Keyspaces");
+        page.awaitText("#keyspace-list h2", "3 keyspaces in 3 groups");
+        page.awaitPart(row("default"), "consensus in group 1healthy3 of 3n1n2n3");
+        page.awaitPart(row("orders"), "consensus own grouphealthy3 of 3n1n2n311 of 20");
+        page.awaitPart(row("carts"), "quorum siblingshealthy3 of 3n1n2n3");
+        browser.await("parseFloat(" + textOf(row("default") + " td:last-child") + ") > 0");
+
+        page.click("#keyspace-list", "orders");
+        page.awaitAddress("#/keyspaces/orders");
+        page.awaitCount("#replicas .pill.good", 3);
+        browser.await("/^(n.)*n. leader(n.)*$/.test(" + textOf("#groups .chips") + ")");
+        page.back();
+        page.click("#keyspace-list", "carts");
+        page.awaitPart("#ring", "Keys with siblings1");
+        page.awaitCount("#replicas .pill.good", 3);
+    }
+
+    private void assertKeysHaveAddresses() {
+        page.search("keys", "user/");
+        page.click("#keys", "user/1002");
+        page.awaitAddress("#/keys/default?prefix=user/&key=user/1002");
+        page.awaitCount("#history article", 3);
+        page.click("#keys", "user/1003");
+        page.awaitText("#history h3", "user/1003");
+        page.back();
+        page.awaitText("#history h3", "user/1002");
+
+        page.open("#/keys/orders?key=order/1002");
+        browser.reload();
+        page.awaitCount("#history article", 2);
+        page.awaitText("#keys [aria-current]", "1002");
+    }
+
+    private void assertWorksByKeyboard() {
+        browser.evaluate("document.querySelector('#keys [aria-current]').focus()");
+        browser.press(Key.DOWN);
+        browser.press(Key.ENTER);
+        page.awaitText("#history h3", "order/1003");
+
+        browser.evaluate("document.querySelector('nav [aria-current]').focus()");
+        browser.press(Key.TAB);
+        browser.press(Key.ENTER);
+        page.awaitPart("#users", "Users are off");
+        page.awaitAddress("#/access");
+        assertEquals("title", browser.evaluate("document.activeElement.id"));
+    }
+
+    /** The page was loaded a moment ago, so the chart's many points come from the nodes. */
+    private void assertEachPageFitsANarrowDarkScreen() {
         browser.prefer("dark");
-        click(browser, "keyspaces", "orders");
-        look(browser, "");
-        click(browser, "keys", "order/");
-        click(browser, "keys", "1002");
-        browser.await("document.querySelectorAll('#history article').length === 2");
-        browser.screenshot(pictures.resolve("console-dark.png"));
+        browser.resize(400, 800);
+        page.open("#/overview");
+        page.awaitCount("#calls .line", 2);
+        String line = "document.querySelector('#calls .line').getAttribute('d')";
+        assertTrue(Integer.parseInt(browser.evaluate(line + ".split('L').length")) > 1);
+        page.open("#/access");
+        for (var shown :
+                List.of(
+                        Map.entry("overview", "#events"),
+                        Map.entry("members", "#member-list"),
+                        Map.entry("members/n1", "#calls"),
+                        Map.entry("keyspaces", "#keyspace-list"),
+                        Map.entry("keyspaces/carts", "#ring"),
+                        Map.entry(
+                                "keys/default?key=user/1002",
+                                "#history .bytes ~ article:nth-of-type(3)"),
+                        Map.entry("access", "#users"))) {
+            page.open("#/" + shown.getKey());
+            page.awaitCount(shown.getValue(), 1);
+            assertEquals(
+                    "400",
+                    browser.evaluate("document.documentElement.scrollWidth"),
+                    shown.getKey());
+        }
         browser.prefer("light");
+        browser.resize(1440, 900);
     }
 
     /** No fault hits n1, whose page is shown. Only n1 has the short election timeout. */
-    private void showsItsTrouble(LocalCluster cluster, Chromium browser) {
-        KvdNode shown = cluster.node("n1");
+    private void showsItsTrouble(LocalCluster cluster) {
         KvdNode paused = cluster.awaitLeader();
         KvdNode killed = cluster.node(paused.id().equals("n2") ? "n3" : "n2");
-        browser.go(page(shown));
-        browser.await(text("state", "healthy"));
+        browser.go(ConsolePage.url(cluster.node("n1")));
+        page.awaitText("#state", "healthy");
         killed.kill();
         killed.awaitEnd();
-        browser.await(text("state", "degraded"));
-        browser.await(text("n-up", "2 of 3"));
-        browser.await("document.querySelectorAll('#members .liveness.dead').length === 1");
-        browser.await(textOf("rings") + ".includes('" + killed.id() + " · dead')");
-        browser.screenshot(pictures.resolve("console-one-down.png"));
+        assertBlamesOnlyTheDeadMember(killed.id());
 
+        page.open("#/overview");
         paused.pause();
-        browser.await(text("state", "no leader"));
-        String sinceTheLastLeader = textOf("events") + ".split(/leads in (?:term|ballot)/)[0]";
+        page.awaitText("#state", "no leader");
+        String sinceTheLastLeader = textOf("#events") + ".split(/leads in (?:term|ballot)/)[0]";
         browser.await(sinceTheLastLeader + ".includes('stands for election')");
-        browser.screenshot(pictures.resolve("console-election.png"));
-        browser.go(page(shown));
-        assertShowsWhatThisNodeHas(browser);
+        browser.screenshot(pictures.resolve("no-leader.png"));
+        page.open("#/keys/default");
+        browser.reload();
+        assertShowsWhatThisNodeHas();
         paused.resume();
-        browser.await(text("state", "degraded"));
-        assertAMemberThatIsDownHidesNoDifference(browser);
+        page.awaitText("#state", "degraded");
+        assertAMemberThatIsDownHidesNoDifference();
+    }
+
+    private void assertBlamesOnlyTheDeadMember(String dead) {
+        page.click("nav", "Members");
+        page.awaitCount("#member-list .liveness.bad", 1);
+        page.open("#/overview");
+        page.awaitText("#state", "degraded");
+        page.awaitText("#n-up", "2 of 3");
+        page.awaitText("#n-replicas", "6 of 9");
+        page.awaitPart(
+                "#notice", dead + " does not answer; 3 groups have too few healthy replicas.");
+        assertEquals("kvctl doctor", page.text("#notice code"));
+        page.awaitText("#members tr:has(.pill.bad) th", dead);
+        page.awaitCount("#members tbody tr:not(:has(.warn:not(progress), .bad))", 2);
+        assertFitsTheScreen();
+        browser.screenshot(pictures.resolve("one-down.png"));
+
+        page.open("#/keyspaces");
+        for (String keyspace : List.of("default", "orders", "carts")) {
+            page.awaitPart(row(keyspace), "degraded2 of 3");
+            page.awaitText(row(keyspace) + " .chip:not(.good)", dead + " down");
+        }
+        page.awaitCount("#keyspace-list .pill.warn", 3);
     }
 
     /** From now on the page reads another digest for each member. */
-    private static void assertAMemberThatIsDownHidesNoDifference(Chromium browser) {
+    private void assertAMemberThatIsDownHidesNoDifference() {
         browser.evaluate(
                 "window.parse = JSON.parse, JSON.parse = text => parse(text,"
                         + " function (key, value) { return key === 'digest' ? this.id : value })");
-        browser.await(text("state", "states differ"));
-    }
-
-    private static String page(KvdNode node) {
-        return "http://" + node.httpAddress() + "/console";
+        page.awaitText("#state", "inconsistent");
     }
 
     private static void fill(LocalCluster cluster) {
@@ -204,110 +324,71 @@ class ConsoleIT {
         }
     }
 
-    private static void assertShowsHostileKeysAsText(Chromium browser) {
-        click(browser, "keys", HOSTILE_KEY);
-        browser.await("document.querySelectorAll('#history article').length === 2");
-        assertEquals(
-                HOSTILE_KEY, browser.evaluate("document.querySelector('#history h3').textContent"));
-        assertEquals(
-                HOSTILE_VALUE,
-                browser.evaluate("document.querySelector('#history pre').textContent"));
-        assertEquals(
-                "0", browser.evaluate("document.querySelectorAll('main img, main script').length"));
-        assertFalse(browser.evaluate("document.title").contains("owned"));
-        assertTrue(browser.evaluate("document.title").startsWith("Quorate"));
+    private void assertShowsHostileKeysAsText() {
+        page.click("#keys", HOSTILE_KEY);
+        page.awaitCount("#history article", 2);
+        assertEquals(HOSTILE_KEY, page.text("#history h3"));
+        assertEquals(HOSTILE_VALUE, page.text("#history pre"));
+        page.open("#/members/" + HOSTILE_KEY);
+        page.awaitText("#page", "The cluster has no member " + HOSTILE_KEY + ".");
+        assertEquals(0, page.count("main img, main script"));
+        page.back();
+        page.awaitText("#history h3", HOSTILE_KEY);
+        browser.await("document.title === 'Quorate \\u00b7 Keys \\u00b7 default'");
     }
 
-    private static void assertReadsTheKeyspaceThatIsChosen(Chromium browser) {
-        browser.await(
-                "document.querySelector('#keyspaces [data-name=orders]').textContent"
-                        + ".includes('11 keys of 20')");
-        click(browser, "keyspaces", "orders");
-        click(browser, "keys", "order/");
-        browser.await("document.querySelectorAll('#keys ul button').length === 11");
-        click(browser, "keys", "1002");
-        browser.await("document.querySelectorAll('#history article').length === 2");
-        assertEquals(
-                "shipped", browser.evaluate("document.querySelector('#history pre').textContent"));
+    private void assertReadsTheKeyspaceThatIsChosen() {
+        page.awaitPart("#keyspaces [data-name=orders]", "11 keys of 20");
+        page.choose("orders");
+        page.click("#keys", "order/");
+        page.awaitCount("#keys ul a", 11);
+        page.click("#keys", "1002");
+        page.awaitCount("#history article", 2);
+        assertEquals("shipped", page.text("#history pre"));
     }
 
-    private static void assertShowsPages(Chromium browser) {
-        click(browser, "keys", "many/");
-        click(browser, "keys", "Show more");
-        browser.await("document.querySelectorAll('#keys ul button').length === " + MANY);
-        click(browser, "keys", "many/");
-        browser.await("document.querySelectorAll('#keys ul button').length === 0");
+    private void assertShowsSiblings() {
+        page.choose("carts");
+        page.awaitText("#found", "1 folder");
+        page.click("#keys", "cart/");
+        page.click("#keys", "7");
+        page.awaitPart("#history", "sibling 2 of 2");
     }
 
-    private static void assertShowsLeasesAndLocks(LocalCluster cluster, Chromium browser) {
+    private void assertShowsPages() {
+        page.click("#keys", "many/");
+        page.click("#keys", "Show more");
+        page.awaitCount("#keys ul button", MANY);
+        page.click("#keys", "many/");
+        page.awaitCount("#keys ul button", 0);
+    }
+
+    private void assertShowsLeasesAndLocks(LocalCluster cluster) {
         try (var client = LongTimeoutClient.of(cluster.endpoints());
-                var _ = client.locks().withTtl(Duration.ofMinutes(5)).lock(Bytes.utf8("jobs/a"))) {
+                var _ =
+                        client.locks()
+                                .withTtl(Duration.ofMinutes(5))
+                                .lock(Bytes.utf8("jobs/<b>"))) {
             long lease = client.leases().list().leases().getFirst();
-            show(browser, "leases");
-            browser.await(textOf("listing") + ".includes('left" + lease + "300.0 s')");
-            show(browser, "locks");
-            browser.await(textOf("listing") + ".includes('waitingjobs/a" + lease + "')");
+            page.search("leases", "");
+            page.awaitPart("#listing", "Left" + lease + "300.0 s");
+            page.search("locks", "");
+            page.awaitPart("#listing", "Waitingjobs/<b>" + lease);
         }
-        show(browser, "users");
-        browser.await(textOf("found") + ".includes('users are off')");
-        show(browser, "keys");
-    }
-
-    static void show(Chromium browser, String view) {
-        browser.evaluate("document.getElementById('view').value = '" + view + "'");
-        browser.evaluate("document.getElementById('view').dispatchEvent(new Event('change'))");
-    }
-
-    private static void assertShowsGroupsAndSiblings(Chromium browser) {
-        browser.await(textOf("groups-sums") + ".startsWith('2 groups')");
-        browser.await("document.querySelectorAll('#groups .good').length === 2");
-        browser.await(
-                textOf("placement")
-                        + ".match(/^orders3 of 3(replica)*leader(replica)*"
-                        + "carts3 of 3(replica){3}$/) !== null");
-        browser.await("document.querySelectorAll('#rings .good').length === 3");
-        browser.await("document.querySelector('#rings .siblings').textContent === '1'");
-        click(browser, "keyspaces", "carts");
-        browser.await(text("found", "1 folder"));
-        click(browser, "keys", "cart/");
-        click(browser, "keys", "7");
-        browser.await(textOf("history") + ".includes('sibling 2 of 2')");
     }
 
     /** A page that is opened while nobody leads. */
-    private static void assertShowsWhatThisNodeHas(Chromium browser) {
-        browser.await(text("state", "no leader"));
-        browser.await("document.querySelectorAll('#keyspaces button').length === 3");
+    private void assertShowsWhatThisNodeHas() {
+        page.awaitText("#state", "no leader");
+        page.awaitCount("#keyspaces a", 3);
         browser.evaluate("document.getElementById('level').value = 'eventual'");
-        look(browser, "user/");
-        browser.await("document.querySelectorAll('#keys button').length === 9");
+        page.search("keys", "user/");
+        page.awaitCount("#keys a", 9);
     }
 
     /** Nothing is to be changed unless the node was told so. */
-    private static void assertOffersNoChanges(Chromium browser) {
+    private void assertOffersNoChanges() {
         assertEquals("true", browser.evaluate("document.getElementById('new').hidden"));
-        assertEquals("0", browser.evaluate("document.querySelectorAll('.editor').length"));
-    }
-
-    private static void look(Chromium browser, String prefix) {
-        browser.evaluate("document.getElementById('prefix').value = '" + prefix + "'");
-        browser.evaluate("document.getElementById('search').requestSubmit()");
-    }
-
-    /** Clicks what a list has under a name, once it is there. */
-    private static void click(Chromium browser, String list, String name) {
-        String quoted = "'" + name.replace("'", "\\'") + "'";
-        String found =
-                "[...document.querySelectorAll('#%s button')].find(one => ".formatted(list)
-                        + "[one.textContent, one.dataset.name].includes(%s))".formatted(quoted);
-        browser.await("(" + found + ".click(), true)");
-    }
-
-    static String textOf(String id) {
-        return "document.getElementById('" + id + "').textContent";
-    }
-
-    private static String text(String id, String is) {
-        return textOf(id) + " === '" + is + "'";
+        assertEquals(0, page.count(".editor"));
     }
 }

@@ -66,24 +66,25 @@ class ConsoleSignInIT {
             cluster.awaitNewestVersion();
             cluster.kvctl(0, "put", "app/" + MARKUP, "v");
             cluster.kvctl(0, "put", "other", "v");
+            cluster.kvctl(0, "keyspace", "create", "neighbour", "--group", "new");
             KvdNode leader = cluster.awaitLeader();
             KvdNode follower =
                     cluster.nodes().stream()
                             .filter(node -> !node.equals(leader))
                             .findFirst()
                             .orElseThrow();
-            String page = "http://" + follower.httpAddress() + "/console";
             ManagedChannel channel =
                     NettyChannelBuilder.forTarget(leader.clientAddress()).usePlaintext().build();
-            try (var browser = new Chromium(program, directory, page)) {
+            try (var browser = new Chromium(program, directory, ConsolePage.url(follower))) {
                 awaitLoaded(browser, text("n-up") + ".startsWith('3')");
                 AuthGrpc.newBlockingV2Stub(channel)
                         .enable(EnableAuthRequest.newBuilder().setRootPassword(PASSWORD).build());
                 assertAsksAgain(browser);
                 browser.screenshot(directory.resolve("sign-in.png"));
 
-                signsInWithAPassword(browser, page);
+                signsInWithAPassword(browser);
                 browser.screenshot(directory.resolve("root.png"));
+                browser.evaluate("history.replaceState(null, '', '/console')");
                 browser.evaluate("document.getElementById('sign-out').click()");
                 assertAsksAgain(browser);
 
@@ -107,10 +108,11 @@ class ConsoleSignInIT {
         awaitLoaded(browser, FORM_IS_SHOWN);
         assertEquals("0", browser.evaluate("sessionStorage.length"));
         assertEquals(
-                "0", browser.evaluate("document.querySelectorAll('#keys li, #members tr').length"));
+                "0", browser.evaluate("document.querySelectorAll('#keys li, #page *').length"));
     }
 
-    private static void signsInWithAPassword(Chromium browser, String page) {
+    private static void signsInWithAPassword(Chromium browser) {
+        var page = new ConsolePage(browser);
         submit(browser, MARKUP, "wrong", "");
         browser.await(text("sign-in-failure") + ".startsWith('wrong user name or password')");
         submit(browser, "root", PASSWORD, "");
@@ -119,15 +121,19 @@ class ConsoleSignInIT {
         assertEquals("qt_", browser.evaluate("Object.values(sessionStorage)[0].slice(0, 3)"));
         assertEquals("0", browser.evaluate("document.cookie.length + localStorage.length"));
 
-        browser.go(page);
+        page.awaitText("#n-replicas", "6 of 6");
+
+        page.open("#/keys/default");
+        browser.reload();
         awaitLoaded(
                 browser,
-                text("n-up")
-                        + ".startsWith('3') && "
+                text("state")
+                        + " === 'healthy' && "
                         + text("found")
                         + ".startsWith('1 folder and 1 key')");
-        ConsoleIT.show(browser, "users");
-        browser.await(text("listing") + ".includes('rootrootyes')");
+        page.click("nav", "Access");
+        page.awaitPart("#users", "rootrootyes");
+        page.awaitPart("#roles", "unrestricted");
         assertEquals("false", browser.evaluate(FORM_IS_SHOWN));
     }
 
@@ -135,30 +141,51 @@ class ConsoleSignInIT {
         submit(browser, "", "", "qk_unknown");
         browser.await(text("sign-in-failure") + ".includes('not valid')");
         submit(browser, "", "", key);
-        browser.await(
-                text("notice")
-                        + ".includes('observe') && "
-                        + text("found")
-                        + ".startsWith('permission denied')");
-        assertEquals(
-                "false", browser.evaluate("document.getElementById('members').checkVisibility()"));
+        var page = new ConsolePage(browser);
+        seesOnlyItsOwnKeyspace(page);
+        page.click("#page", "default");
+        page.click("#page", "Browse the keys of default \u2192");
+        page.awaitPart("#found", "permission denied");
+        page.search("keys", "app/");
+        page.awaitPart("#found", "1 key");
+        assertEquals("app/" + MARKUP, page.text("#keys"));
+        assertEquals(0, page.count("img"));
 
-        browser.evaluate("document.getElementById('prefix').value = 'app/'");
-        browser.evaluate("document.getElementById('search').requestSubmit()");
-        browser.await(text("found") + ".startsWith('1 key')");
-        assertEquals("app/" + MARKUP, browser.evaluate(text("keys")));
-        assertEquals("0", browser.evaluate("document.images.length"));
-
-        ConsoleIT.show(browser, "users");
-        browser.await(text("found") + ".startsWith('permission denied')");
-        ConsoleIT.show(browser, "keys");
-        browser.await(text("found") + ".startsWith('1 key')");
+        page.click("nav", "Access");
+        page.awaitPart("#users", "permission denied");
+        page.awaitPart("#roles", "permission denied");
+        page.back();
+        page.awaitText("#title", "Keys / default");
+        page.awaitPart("#found", "1 key");
 
         browser.repeatWritesAfterStalls();
-        create(browser, "forbidden");
-        browser.await(text("outcome") + ".startsWith('Not done: permission denied')");
-        create(browser, "app/allowed");
-        browser.await(text("outcome") + ".startsWith('Done at revision')");
+        page.create("forbidden", "");
+        page.awaitPart("#outcome", "Not done: permission denied");
+        page.create("app/allowed", "");
+        page.awaitPart("#outcome", "Done at revision");
+    }
+
+    /** A user without the right to observe begins at the keyspaces. */
+    private static void seesOnlyItsOwnKeyspace(ConsolePage page) {
+        Chromium browser = page.browser();
+        page.awaitAddress("#/keyspaces");
+        page.awaitText("#keyspace-list tbody th", "default");
+        assertEquals(1, page.count("#keyspace-list tbody tr"));
+        assertEquals(
+                "Keyspaces,Keys,Access",
+                browser.evaluate("document.querySelector('nav').innerText.split(/\\s+/)"));
+        assertEquals(
+                "false", browser.evaluate("document.getElementById('state').checkVisibility()"));
+
+        page.open("#/keyspaces/neighbour");
+        page.awaitText("#page", "There is no keyspace neighbour that you may see.");
+        page.open("#/overview");
+        page.awaitText("#page", "The state of the cluster is for users with the right observe.");
+        browser.evaluate(
+                "import('/console/session.js').then(({request}) => request('/console/stats'))"
+                        + ".then(answer => { window.statsStatus = answer.status })");
+        browser.await("statsStatus === 403");
+        page.open("#/keyspaces");
     }
 
     private static void submit(Chromium browser, String user, String password, String key) {
@@ -169,12 +196,6 @@ class ConsoleSignInIT {
             browser.evaluate("document.getElementById('sign-in').requestSubmit()");
             browser.await(text("sign-in-failure") + " !== '' || !" + FORM_IS_SHOWN);
         } while (PASSING_FAILURES.contains(browser.evaluate(text("sign-in-failure"))));
-    }
-
-    private static void create(Chromium browser, String key) {
-        browser.evaluate("document.getElementById('new').click()");
-        browser.evaluate("document.getElementById('new-key').value = '" + key + "'");
-        browser.evaluate("document.getElementById('new-form').requestSubmit()");
     }
 
     private static String text(String id) {

@@ -1,5 +1,7 @@
 package io.quorate.deploy.monitoring;
 
+import static io.quorate.deploy.monitoring.ConsolePage.textOf;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,6 +33,9 @@ class ConsoleWritesIT {
     /** The key k, in base64url. */
     private static final String PUT = "/console/put?key=aw";
 
+    private Chromium browser;
+    private ConsolePage page;
+
     @Test
     @Timeout(600)
     void keysAreChangedWhereTheyMayBe() throws IOException {
@@ -42,113 +47,108 @@ class ConsoleWritesIT {
             KvdNode leader = cluster.awaitLeader();
             List<KvdNode> followers =
                     cluster.nodes().stream().filter(Predicate.not(leader::equals)).toList();
-            String atFollower = "http://" + followers.getLast().httpAddress() + "/console";
-            try (var browser = new Chromium(program, directory, atFollower)) {
+            String atFollower = ConsolePage.url(followers.getLast()) + "#/keys/default";
+            try (var started = new Chromium(program, directory, atFollower)) {
+                browser = started;
+                page = new ConsolePage(browser);
                 browser.await("!document.getElementById('new').hidden");
                 browser.repeatWritesAfterStalls();
-                makesAKey(browser);
+                makesAKey();
                 cluster.kvctl(0, "keyspace", "create", "other");
-                leavesAKeyBehindWithItsKeyspace(browser);
-                putsAnother(browser);
-                deletesIt(browser);
-                replacesAValueOfAQuorumKeyspace(cluster, browser);
-                knowsNothingOfAWriteWhoseResponseIsLost(browser);
+                leavesAKeyBehindWithItsKeyspace();
+                putsAnother();
+                deletesIt();
+                replacesAValueOfAQuorumKeyspace(cluster);
+                knowsNothingOfAWriteWhoseResponseIsLost();
                 refusesOthers(leader);
-                showsPartitions(cluster, browser);
+                showsPartitions(cluster);
 
                 browser.prefer("dark");
-                browser.go("http://" + leader.httpAddress() + "/console");
+                browser.go(ConsolePage.url(leader) + "#/keys/default");
                 browser.await("!document.getElementById('new').hidden");
                 for (KvdNode follower : followers) follower.pause();
-                create(browser, "never", "known");
+                page.create("never", "known");
                 browser.await(outcome("Outcome unknown: ") + " || " + outcome("Not done: "));
                 for (KvdNode follower : followers) follower.resume();
             }
         }
     }
 
-    private static void showsPartitions(LocalCluster cluster, Chromium browser) {
+    private void showsPartitions(LocalCluster cluster) {
         cluster.kvctl(
                 0, "keyspace", "create", "split", "--partitions", "2", "--partition-depth", "1");
         for (int i = 0; i < 4; i++)
             cluster.kvctl(0, "put", "--keyspace", "split", "big/" + i, "v".repeat(300_000));
-        browser.await("document.querySelectorAll('#partitions tr').length === 2");
-        browser.await(
-                "/split #[01]41.1 MiB[0-9]+far"
-                        + " larger/.test(document.getElementById('partitions').textContent)");
+        page.open("#/keyspaces/split");
+        page.awaitCount("#groups tbody tr", 2);
+        String larger = "#groups tr:has(.below)";
+        page.awaitText(larger + " .below", "far larger than the others");
+        browser.await("/^split.[01].*41[.]1 MiB/.test(" + textOf(larger) + ")");
+        page.open("#/members/n1");
+        page.awaitPart("#replicas", "split/1");
     }
 
-    private static void replacesAValueOfAQuorumKeyspace(LocalCluster cluster, Chromium browser) {
+    private void replacesAValueOfAQuorumKeyspace(LocalCluster cluster) {
         cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
-        browser.await("document.querySelectorAll('#rings .good').length === 3");
+        page.open("#/keyspaces/carts");
+        page.awaitCount("#replicas .pill.good", 3);
         cluster.awaitReplicas("carts");
         cluster.kvctl(0, "put", "--keyspace", "carts", "k", "milk");
-        browser.evaluate("document.getElementById('search').requestSubmit()");
-        browser.await(keyspace("carts") + " !== null");
-        browser.evaluate(keyspace("carts") + ".click()");
-        create(browser, "k", "tea");
+        page.open("#/keys/carts");
+        page.awaitText("#title", "Keys / carts");
+        page.create("k", "tea");
         browser.await(outcome("Done."));
         assertEquals("tea", cluster.kvctl(0, "get", "--keyspace", "carts", "k").text().strip());
-        browser.evaluate(keyspace("default") + ".click()");
+        page.choose("default");
     }
 
-    private static void makesAKey(Chromium browser) {
-        create(browser, KEY, VALUE);
+    private void makesAKey() {
+        page.create(KEY, VALUE);
         browser.await(outcome("Done at revision "));
-        browser.await("document.querySelectorAll('#keys button').length === 1");
-        assertEquals(KEY, browser.evaluate("document.querySelector('#keys button').textContent"));
-        browser.evaluate("document.querySelector('#keys button').click()");
-        browser.await("document.querySelector('.editor textarea') !== null");
+        page.awaitCount("#keys a", 1);
+        page.click("#keys", KEY);
+        page.awaitCount(".editor textarea", 1);
         assertEquals(VALUE, browser.evaluate("document.querySelector('.editor textarea').value"));
         assertTrue(browser.evaluate("document.title").startsWith("Quorate"));
     }
 
     /** The answer about a key comes late. Its form would change the key of the new keyspace. */
-    private static void leavesAKeyBehindWithItsKeyspace(Chromium browser) {
-        browser.evaluate("document.getElementById('search').requestSubmit()");
-        browser.await(keyspace("other") + " !== null");
+    private void leavesAKeyBehindWithItsKeyspace() {
         browser.evaluate(
                 "window.soon = fetch, window.fetch = async (...asked) => {"
                         + " const answer = await soon(...asked);"
                         + " if (asked[0].includes('/history'))"
                         + " await new Promise(go => { window.goOn = go });"
                         + " return answer }");
-        browser.evaluate("document.querySelector('#keys button').click()");
+        page.search("keys", "");
         browser.await("goOn !== undefined");
-        browser.evaluate(keyspace("other") + ".click()");
-        browser.await("document.getElementById('found').textContent.startsWith('0 keys')");
+        page.choose("other");
+        page.awaitPart("#found", "0 keys");
         browser.evaluate("window.fetch = soon, goOn()");
         browser.evaluate("fetch('/console/keyspaces').then(() => { window.isLater = true })");
         browser.await("isLater");
-        assertEquals("0", browser.evaluate("document.querySelectorAll('.editor').length"));
-        browser.evaluate(keyspace("default") + ".click()");
-        browser.await("document.querySelectorAll('#keys button').length === 1");
-        browser.evaluate("document.querySelector('#keys button').click()");
-        browser.await("document.querySelector('.editor textarea') !== null");
+        assertEquals(0, page.count(".editor"));
+        page.choose("default");
+        page.click("#keys", KEY);
+        page.awaitCount(".editor textarea", 1);
     }
 
-    private static String keyspace(String name) {
-        return "document.querySelector('#keyspaces [data-name=" + name + "]')";
-    }
-
-    private static void putsAnother(Chromium browser) {
+    private void putsAnother() {
         browser.evaluate("document.querySelector('.editor textarea').value = 'another'");
         browser.evaluate("document.querySelector('.editor').requestSubmit()");
-        browser.await("document.querySelectorAll('#history article').length === 2");
-        assertEquals(
-                "another", browser.evaluate("document.querySelector('#history pre').textContent"));
+        page.awaitCount("#history article", 2);
+        assertEquals("another", page.text("#history pre"));
     }
 
-    private static void deletesIt(Chromium browser) {
-        browser.evaluate("document.querySelector('.danger').click()");
-        assertEquals(
-                "Delete it?", browser.evaluate("document.querySelector('.danger').textContent"));
-        browser.evaluate("document.querySelector('.danger').click()");
-        browser.await("document.querySelectorAll('#keys button').length === 0");
+    private void deletesIt() {
+        page.click(".editor", "Delete");
+        assertEquals("Delete it?", page.text(".danger"));
+        page.click(".editor", "Delete it?");
+        page.awaitCount("#keys a", 0);
     }
 
     /** The node does the write. Then a proxy answers in its place, or the answer breaks off. */
-    private static void knowsNothingOfAWriteWhoseResponseIsLost(Chromium browser) {
+    private void knowsNothingOfAWriteWhoseResponseIsLost() {
         browser.evaluate("window.direct = fetch");
         for (String response :
                 List.of(
@@ -159,20 +159,14 @@ class ConsoleWritesIT {
                             + ".then(() => new Response("
                             + response
                             + "))");
-            create(browser, "lost", "answer");
+            page.create("lost", "answer");
             browser.await(outcome("Outcome unknown: "));
         }
-    }
-
-    private static void create(Chromium browser, String key, String value) {
-        browser.evaluate("document.getElementById('new').click()");
-        browser.evaluate("document.getElementById('new-key').value = `" + key + "`");
-        browser.evaluate("document.getElementById('new-value').value = `" + value + "`");
-        browser.evaluate("document.getElementById('new-form').requestSubmit()");
+        browser.evaluate("window.fetch = direct");
     }
 
     private static String outcome(String begins) {
-        return "document.getElementById('outcome').textContent.startsWith('" + begins + "')";
+        return textOf("#outcome") + ".startsWith('" + begins + "')";
     }
 
     private static void refusesOthers(KvdNode node) throws IOException {
