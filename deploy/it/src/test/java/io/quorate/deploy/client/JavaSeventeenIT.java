@@ -54,6 +54,7 @@ final class JavaSeventeenIT {
                     // Only members call these.
                     "Auth/PublishKey",
                     "Auth/ResetRoot",
+                    "Diagnostics/Measure",
                     // These are for clients in other languages.
                     "Clients/Forget",
                     "Elections/Observe",
