@@ -20,7 +20,7 @@ running nodes alone, so you can also use it to restart a node that you killed.
   --end N    end node N, such as 2; --start N starts it again
   --kill N   end node N at once, with SIGKILL
   --pause N  freeze node N; --resume N continues it
-  --relay    connect the nodes through a proxy, which is slower but can partition them:
+  --relay    connect the nodes through a proxy, which is slower but can cut their links:
              --isolate N cuts node N off from both others, --cut N M cuts one link, and
              --heal cuts none. Each of them heals the other links. Clients reach all nodes.
   --tls      use mutual TLS, with certificates that it makes for the nodes and for you,

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
 
-/** Whole clusters. The figures that this prints are in docs/performance.md. */
+/** Whole clusters. The figures that this prints are in deploy/bench/README.md. */
 @Tag("slow")
 final class SimulatedSwimTest {
 
