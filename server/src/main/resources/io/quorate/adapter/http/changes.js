@@ -2,7 +2,7 @@
 
 import {byId, element, write} from "./dom.js";
 import {request} from "./session.js";
-import {base64Of, whole} from "./text.js";
+import {base64Of, bytesOf, shown, whole} from "./text.js";
 
 let isOn = false;
 
@@ -50,7 +50,9 @@ async function change(path, parameters, body) {
   write("outcome", "");
   const answer = await send(path, parameters, body);
   const [className, words] = outcome(answer);
-  write("outcome", words, className);
+  // The page may show another key or keyspace by now.
+  const subject = element("small", "", `(${path} of `, element("bdi", "bytes", shown(bytesOf(parameters.key), false)), ` in ${parameters.keyspace})`);
+  write("outcome", [words, " ", subject], className);
   return answer.outcome === "done";
 }
 

@@ -50,7 +50,7 @@ function update() {
   document.body.classList.toggle("no-observer", feed.isDenied);
   if (feed.isSilent) {
     write("state", "not connected", "pill observed bad");
-    showNotice("bad", NO_ANSWER);
+    showNotice("bad", feed.whySilent ? `This node cannot show the cluster: ${feed.whySilent}. The page keeps trying.` : NO_ANSWER);
   } else if (feed.isDenied) {
     showNotice("", "");
     if (!route.page) return location.replace(address({page: "keyspaces"}));

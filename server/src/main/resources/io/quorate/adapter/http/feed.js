@@ -11,17 +11,21 @@ const SILENCE_MILLIS = 5000;
 const POLLS_KEPT = 6;
 
 // `now` and `before` are the last two events, and `polls` the last statistics, oldest first.
-export const feed = {now: undefined, before: undefined, polls: [], isSilent: false, isDenied: false};
+// `whySilent` is the node's own explanation, if it has given one.
+export const feed = {now: undefined, before: undefined, polls: [], isSilent: false, whySilent: undefined, isDenied: false};
 
 let onUpdate;
 let silenceTimer;
 
-function markSilent() {
-  feed.isSilent = true;
+function markSilent(why) {
+  clearTimeout(silenceTimer);
+  Object.assign(feed, {isSilent: true, whySilent: why});
   onUpdate();
 }
 
 function takeEvent(now) {
+  // A node whose own status has failed lists no other members. That does not mean that they are gone.
+  if (!now.members.some(member => member.up)) return markSilent(now.members[0].why);
   Object.assign(feed, {before: feed.now, now, isSilent: false});
   if (!feed.before) pollStats();
   clearTimeout(silenceTimer);
@@ -48,14 +52,16 @@ async function readEvents(body) {
 export async function follow(user, listener) {
   onUpdate = listener;
   for (;;) {
+    let why;
     try {
       const answer = await request("/console/events");
       if (answer.status === 403) break;
       if (answer.ok) await readEvents(answer.body);
+      else if (answer.headers.get("Content-Type")?.startsWith("text/plain")) why = (await answer.text()).trim();
     } catch (failure) {
       console.warn(failure);
     }
-    markSilent();
+    markSilent(why);
     await pause();
   }
   // A new page shows nothing of what the user could see with the right that was taken away.

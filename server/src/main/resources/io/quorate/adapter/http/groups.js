@@ -54,15 +54,23 @@ function replicaState(member, reported, lag, hasLeader) {
 }
 
 function health(group) {
-  const unknown = group.replicas.filter(replica => replica.state === "unknown").length;
+  const {unknown} = group;
   const needed = Math.max(group.r, group.w);
   if (group.deleting) return "deleting";
   if (group.holders && group.replicas.every(replica => replica.state === "removed")) return "lost";
   if (group.replicas.some(replica => replica.state === "diverged")) return "inconsistent";
   if (isRing(group) && group.healthy + unknown < needed) return "unavailable";
-  if (!isRing(group) && !group.leader && !unknown) return "no leader";
+  if (!isRing(group) && !group.leader && !(unknown && group.hasMajority)) return "no leader";
+  if (group.healthy + unknown === 0) return "unavailable";
   if (group.healthy + unknown < group.copies) return "degraded";
   return group.healthy < group.copies ? "unknown" : "healthy";
+}
+
+// Whether most voters of a group are up. Only then may a replica that sends no statistics lead it.
+function hasMajority(ids, {placement}, memberOf) {
+  const votes = id => placement ? !placement.learners.split(",").includes(id) : memberOf.get(id)?.standing === "voter";
+  const voters = ids.filter(votes);
+  return voters.filter(id => memberOf.get(id)?.up).length > voters.length / 2;
 }
 
 function describeGroup(location, memberOf, reported) {
@@ -70,7 +78,7 @@ function describeGroup(location, memberOf, reported) {
   const [leader] = ids.filter(id => memberOf.get(id)?.report && reported?.get(id)?.leads)
     .sort((one, other) => reported.get(other).term - reported.get(one).term);
   const applied = greatest(reported, replica => replica.applied);
-  const group = {name: groupName(location), copies: ids.length, ...location, leader};
+  const group = {name: groupName(location), copies: ids.length, ...location, leader, hasMajority: hasMajority(ids, location, memberOf)};
   group.replicas = ids.map(id => {
     const own = memberOf.get(id)?.report && reported?.get(id);
     const lag = applied - own?.applied;
@@ -79,6 +87,7 @@ function describeGroup(location, memberOf, reported) {
     return {...own, id, group, lag, state, tone, isHealthy: tone === "good" || state === "waiting"};
   });
   group.healthy = group.replicas.filter(replica => replica.isHealthy).length;
+  group.unknown = group.replicas.filter(replica => replica.state === "unknown").length;
   group.health = healthNamed(health(group));
   return group;
 }
@@ -89,8 +98,9 @@ export function describeGroups(now, members, stats, earlier) {
   const [reported, reportedEarlier] = [stats, earlier].map(reportedReplicas);
   const placed = new Map(now.placement.groups.map(group => [groupName({...group, partition: group.partition?.index}), group]));
   return [{number: 1, name: "group 1"}, ...stats.groups].map(location => {
-    const group = describeGroup(location, memberOf, reported.get(location.number));
+    const placement = placed.get(groupName(location));
+    const group = describeGroup({...location, placement}, memberOf, reported.get(location.number));
     const counts = [reported, reportedEarlier].map(all => writeCount(all.get(group.number)));
-    return Object.assign(group, {writeRate: growth(...counts, stats.at - earlier.at), placement: placed.get(group.name)});
+    return Object.assign(group, {writeRate: growth(...counts, stats.at - earlier.at)});
   });
 }

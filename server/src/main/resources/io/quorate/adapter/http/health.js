@@ -34,15 +34,18 @@ function outage(group) {
     lost: `${group.name} has lost all its replicas`,
     inconsistent: `the replicas of ${group.name} have diverged, so it takes no writes`,
     "no leader": `${group.name} has no leader, so its writes and strong reads wait`,
-    unavailable: `${group.name} has ${group.healthy} of its ${group.copies} replicas, `
-      + `but by default its reads need ${group.r} and its writes ${group.w}`,
+    unavailable: isRing(group)
+      ? `${group.name} has ${group.healthy} of its ${group.copies} replicas, but by default its reads need ${group.r} and its writes ${group.w}`
+      : `${group.name} has no healthy replica`,
   }[group.health.word];
 }
 
 function memberProblems({now, members, withNames}) {
   const down = members.filter(one => !one.up).map(one => one.id);
   const up = members.filter(one => one.up);
+  const isOutside = members.some(one => one.id === now.node && !["voter", "learner"].includes(one.standing));
   return [
+    ...isOutside ? [`${now.node} is not a member, so open the console of one for the current state`] : [],
     ...down.length ? [`${some(down)} ${down.length === 1 ? "does" : "do"} not answer`] : [],
     ...up.flatMap(one => one.problems.map(problem => `${one.id} ${withNames(problem)}`)),
     ...up.filter(one => one.liveness === "dead").map(one => `${now.node} cannot reach ${one.id}`),

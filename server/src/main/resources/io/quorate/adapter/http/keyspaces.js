@@ -119,7 +119,7 @@ export function keyspacesPage(cluster, route) {
   const note = cluster && `in ${counted(cluster.groups.length, "group")}` + (cluster.now.placement.paused ? "; the planner is paused" : "");
   return [
     failure && element("p", "banner bad", `The list of keyspaces is incomplete: ${failure}`),
-    card({id: "keyspace-list", title: counted(all.length, "keyspace"), note},
+    card({id: "keyspace-list", title: failure ? "Keyspaces" : counted(all.length, "keyspace"), note},
       table("Keyspaces", columns(cluster, route, order), rows.slice(from, from + ROWS_MAX)),
       rows.length === 0 && all.length > 0 && element("p", "quiet", "No keyspace matches the filter."),
       pager(route, from, rows.length)),

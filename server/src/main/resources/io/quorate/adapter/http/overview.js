@@ -15,8 +15,9 @@ function membersTile({members}) {
 function replicasTile({groups}) {
   const kept = groups.filter(group => !group.deleting);
   const [healthy, wanted] = [sum(kept, group => Math.min(group.healthy, group.copies)), sum(kept, group => group.copies)];
+  const unknown = sum(kept, group => group.unknown);
   return {id: "n-replicas", title: "Healthy replicas", value: `${whole(healthy)} of ${whole(wanted)}`,
-    tone: healthy < wanted ? "warn" : "", note: `in ${counted(kept.length, "group")}`};
+    tone: healthy < wanted ? "warn" : "", note: `in ${counted(kept.length, "group")}` + (unknown ? `; ${whole(unknown)} unknown` : "")};
 }
 
 function dataTile({members, groups, compared}) {
@@ -27,7 +28,7 @@ function dataTile({members, groups, compared}) {
   }
   if (members.filter(one => one.up).length < 2) return {...tile, value: "unknown", note: "nothing to compare"};
   return compared.entry
-    ? {...tile, value: "consistent", tone: "good", note: "checksums agree"}
+    ? {...tile, value: "consistent", tone: "good", note: "group 1's checksums agree"}
     : {...tile, value: "unknown", note: "not compared yet"};
 }
 

@@ -1,7 +1,7 @@
 // Shows where a group's replicas are, how they fare, and how they move.
 
 import {address} from "./address.js";
-import {element, link, pill, small, withAttributes} from "./dom.js";
+import {below, element, link, pill, small, withAttributes} from "./dom.js";
 import {size, whole} from "./text.js";
 
 // Group 1 has no page of its own. It holds the keyspace `default`, which cannot be deleted.
@@ -31,9 +31,10 @@ export function replicaChips({replicas, placement}) {
 }
 
 // How many of a group's copies are known to be healthy.
-export function copies({healthy, copies: wanted, health}) {
+export function copies({healthy, unknown, copies: wanted, health}) {
   if (health.word === "unknown") return small(`${healthy || "?"} of ${wanted} known`);
-  return element("span", health.tone === "good" ? "" : health.tone, `${Math.min(healthy, wanted)} of ${wanted}`);
+  const known = element("span", health.tone === "good" ? "" : health.tone, `${Math.min(healthy, wanted)} of ${wanted}`);
+  return [known, below(unknown > 0 && `${unknown} unknown`)];
 }
 
 // A group's move, or what blocks it; undefined if there is neither.

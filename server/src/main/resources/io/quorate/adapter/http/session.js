@@ -96,6 +96,10 @@ function begin(session) {
   byId("sign-in").hidden = true;
   byId("account").hidden = !session.user;
   byId("account-name").textContent = session.user;
-  byId("sign-out").addEventListener("click", signOut);
+  byId("sign-out").addEventListener("click", () => {
+    // The address may name a keyspace and a key. It stays only if a token ends, for the same user.
+    history.replaceState(null, "", location.pathname);
+    signOut();
+  });
   return session;
 }
