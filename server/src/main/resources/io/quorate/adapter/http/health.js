@@ -53,6 +53,15 @@ function memberProblems({now, members, withNames}) {
   ];
 }
 
+// A group on only some members is missing from a standby site until a move has put a replica there.
+function standbyProblems({now, groups}) {
+  const placed = groups.filter(group => group.holders && !isRing(group));
+  return now.standby.sites.filter(site => !site.primary && site.members.length).flatMap(site => {
+    const missing = placed.filter(group => !site.members.some(member => group.holders.includes(member.id))).length;
+    return missing ? [`the standby site ${site.name} has no replica of ${counted(missing, "group")}`] : [];
+  });
+}
+
 // What the next failure of a voter would do. Groups on only some members may bear fewer failures
 // than group 1, so nothing is promised if there are any.
 function margin({groups}, {all, up, toWrite, toElect}) {
@@ -68,7 +77,7 @@ export function clusterHealth(cluster) {
   const {groups, leader, compared} = cluster;
   const voters = votes(cluster.members);
   const needed = leader ? voters.toWrite : voters.toElect;
-  const problems = memberProblems(cluster);
+  const problems = [...memberProblems(cluster), ...standbyProblems(cluster)];
   const bad = (word, text) => ({word, tone: "bad", explanation: `${sentence(problems)} ${text}`.trim()});
   if (voters.up < needed) return bad(leader ? "no quorum" : "no leader", withoutQuorum(cluster, voters, needed));
   if (!leader) return bad("no leader", "The members are electing a leader. Writes and strong reads wait for it.");
