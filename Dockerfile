@@ -1,7 +1,7 @@
 # An image with kvd and kvctl, built from the sources: the host needs only Docker. The last stage is
 # the same as deploy/Dockerfile, which needs no builder image.
 ARG BASE=debian:bookworm-slim
-ARG BUILDER=maven:3.9-eclipse-temurin-25
+ARG BUILDER=maven:3.10-eclipse-temurin-25
 
 FROM ${BUILDER} AS builder
 # The commit that the programs show. The repository's history is not in the context.

@@ -38,7 +38,7 @@ services:
       context: .
       args:
         BASE: ${QUORATE_BASE:-debian:bookworm-slim}
-        BUILDER: ${QUORATE_BUILDER:-maven:3.9-eclipse-temurin-25}
+        BUILDER: ${QUORATE_BUILDER:-maven:3.10-eclipse-temurin-25}
         QUORATE_COMMIT: ${QUORATE_COMMIT:-}
         VERSION: ${QUORATE_VERSION:-0.5.0}
     hostname: n1

@@ -51,28 +51,29 @@
     <!-- It may lag behind gRPC, whose binaries are published late. Its code runs on newer runtimes. -->
     <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <!-- The SDK must have the version that the newest instrumentation of gRPC is built on. -->
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <opentelemetry-grpc.version>2.34.0-alpha</opentelemetry-grpc.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.7.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
-    <nimbus.version>10.10</nimbus.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
+    <nimbus.version>10.11.2</nimbus.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <error-prone.version>2.50.0</error-prone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- The oldest libraries that docs/users/client.md allows. What runs inside a user's program is
          compiled against them, because javac binds even unchanged source to methods that only a newer
@@ -598,7 +599,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>attach-sources</id>
@@ -709,7 +710,6 @@
                   </artifactItem>
                 </artifactItems>
                 <outputDirectory>${oldest.dir}</outputDirectory>
-                <silent>true</silent>
               </configuration>
             </execution>
             <execution>
@@ -722,7 +722,6 @@
                 <includeScope>compile</includeScope>
                 <excludeGroupIds>com.google.protobuf,io.grpc,io.micrometer</excludeGroupIds>
                 <outputProperty>others.path</outputProperty>
-                <silent>true</silent>
               </configuration>
             </execution>
           </executions>
@@ -730,22 +729,22 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.oldest}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protobuf.oldest}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${protoc-gen-grpc-java.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
           <executions>
             <execution>
@@ -760,7 +759,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <execution>
               <id>add-internal-descriptors</id>
@@ -785,6 +784,7 @@
           <configuration>
             <release>${java.version}</release>
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -800,7 +800,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -822,7 +822,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -835,7 +835,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -845,27 +845,14 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <!-- The distribution's runtime is made from the JDK that runs Maven. -->
+                <requireJavaVersion>
+                  <version>[25,26)</version>
+                  <message>Quorate needs a JDK 25. Set JAVA_HOME to one.</message>
+                </requireJavaVersion>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Finds a JDK 25 wherever it is installed, so that plain `mvn` works on an older default JDK. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-              <!-- Also if Maven runs on it. Otherwise tools would run on the 'java' of the PATH. -->
-              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -911,7 +898,7 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>

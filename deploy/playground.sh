@@ -172,7 +172,7 @@ build_if_needed() {
             "$tree"/client-cli/{client,checkers}/{pom.xml,src/main} -type f -newer "$built" -print -quit)
         [[ -n $newer ]] || return 0
     fi
-    command -v mvn >/dev/null || fail "Maven is needed to build: apt-get install maven"
+    command -v mvn >/dev/null || fail "the build needs Maven 3.10 or newer, and a JDK 25"
     echo "Building (mvn -Dmaven.test.skip package), about two minutes the first time..."
     (set -o pipefail && cd -- "$tree" && mvn -B -Dmaven.test.skip -pl deploy -am package </dev/null | build_progress) ||
         fail "the build failed"

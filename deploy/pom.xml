@@ -72,7 +72,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- target/quorate and its .tar.gz, made with the JDK 25 that the toolchain found. -->
+      <!-- target/quorate and its .tar.gz, made with the JDK that runs Maven. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -84,7 +84,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>

@@ -14,10 +14,5 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # the upgrade tests build the releases from the history
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: ./.github/actions/tools
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run

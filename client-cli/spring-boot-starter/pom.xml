@@ -18,7 +18,7 @@
     <java.version>17</java.version>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Its BOM is not imported, because it would change the versions of gRPC and Netty. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- One jar serves both generations. It is compiled against the older one, which comes first on
          the path. Spring Boot 4 follows, for the classes that it has moved. -->
     <spring-boot.oldest>3.5.0</spring-boot.oldest>

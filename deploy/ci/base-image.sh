@@ -7,7 +7,7 @@ set -euo pipefail
 
 if (($# == 0)); then
     bash "$0" debian:bookworm-slim
-    docker image inspect maven:3.9-eclipse-temurin-25 >/dev/null 2>&1 ||
+    docker image inspect maven:3.10-eclipse-temurin-25 >/dev/null 2>&1 ||
         "$(dirname -- "$0")/builder-image.sh"
     exit
 fi

@@ -4,7 +4,7 @@
 # `mvn package` here, a build in it has nothing to download.
 set -euo pipefail
 
-tag=${1:-maven:3.9-eclipse-temurin-25}
+tag=${1:-maven:3.10-eclipse-temurin-25}
 base=${QUORATE_BASE:-debian:bookworm-slim}
 
 jdk=

@@ -94,7 +94,7 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.6</version>
+      <version>0.8.7</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -154,7 +154,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- UpgradeIT compiles the first release, whose messages are its own. -->
+          <!-- ReleasedDistribution compiles the releases, whose messages are their own. -->
           <execution>
             <id>fetch-protoc</id>
             <phase>pre-integration-test</phase>
@@ -177,6 +177,13 @@
                   <version>${protoc-gen-grpc-java.version}</version>
                   <classifier>${native.classifier}</classifier>
                   <type>exe</type>
+                </artifactItem>
+                <!-- The RocksDB of 0.1.0 to 0.4.0, which must read what today's RocksDB writes. -->
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>11.8.1</version>
+                  <outputDirectory>${deploy.dir}/target/released-libraries</outputDirectory>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${deploy.dir}/target/protoc</outputDirectory>

@@ -1,5 +1,5 @@
 // Writes at one member, and reads that write at another.
-// Needs: npm install @grpc/grpc-js @grpc/proto-loader
+// Needs Node.js 26, and: npm install @grpc/grpc-js @grpc/proto-loader
 //
 // node docs/examples/session.js 127.0.0.1:7101 127.0.0.1:7102
 

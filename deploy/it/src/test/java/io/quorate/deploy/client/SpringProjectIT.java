@@ -41,7 +41,7 @@ final class SpringProjectIT {
     @TempDir private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"3.5.0, true", "4.2.0, false"})
+    @CsvSource({"3.5.0, true", "4.2.1, false"})
     void itSeesAChangedPropertyWithoutARestart(String boot, boolean hasJasypt)
             throws IOException, InterruptedException {
         Path project = copy(boot);

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * The distribution of a released version: its own programs and messages, compiled from the
- * repository's history, with the libraries and the runtime of the distribution under test. The
- * first process that asks compiles it. The result stays in the user's cache, {@code
+ * repository's history, and its own RocksDB. The other libraries and the runtime are those of the
+ * distribution under test. The first process that asks compiles it. The result stays in the user's cache, {@code
  * ~/.cache/quorate/released}, and serves all builds with the same libraries.
  */
 public final class ReleasedDistribution {
@@ -71,6 +71,10 @@ public final class ReleasedDistribution {
     /** Where the build puts the compiler of messages and its extension for gRPC. */
     private static final Path PROTOC = Distribution.home().resolveSibling("protoc");
 
+    /** Where the build puts the version of RocksDB that all releases have. */
+    private static final Path ROCKSDB =
+            Distribution.home().resolveSibling("released-libraries/rocksdbjni.jar");
+
     private ReleasedDistribution() {}
 
     /** Where the distribution of a commit is, unpacked. */
@@ -93,6 +97,7 @@ public final class ReleasedDistribution {
         Path partial = Files.createDirectories(RELEASED).resolve(commit + ".partial");
         Distribution.deleteTree(partial);
         FileTree.copy(Distribution.home(), partial);
+        installRocksDb(partial);
         Path own = CACHE.resolve(commit + "-" + fingerprint(partial.resolve("lib")));
         if (!Files.isDirectory(own)) build(commit, partial, own);
         Distribution.deleteTree(partial.resolve("bin"));
@@ -103,6 +108,17 @@ public final class ReleasedDistribution {
         Files.delete(partial.resolve("lib/kvd.jsa"));
         Files.delete(partial.resolve("lib/kvctl.jsa"));
         Files.move(partial, home, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The released RocksDB takes the file names of today's, which the jars' manifests list. */
+    private static void installRocksDb(Path distribution) throws IOException {
+        Files.copy(ROCKSDB, jar(distribution, "rocksdbjni-"), StandardCopyOption.REPLACE_EXISTING);
+        try (var released = new JarFile(ROCKSDB.toFile());
+                var libraries = Files.newDirectoryStream(distribution.resolve("lib/native"), "librocksdbjni*")) {
+            Path library = libraries.iterator().next();
+            var content = released.getInputStream(released.getEntry(library.getFileName().toString()));
+            Files.copy(content, library, StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     /** The names of the libraries have their versions, and the jars' manifests list them. */

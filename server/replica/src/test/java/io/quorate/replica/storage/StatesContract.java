@@ -379,15 +379,29 @@ public abstract class StatesContract {
         try (StateDirectories from = open("from")) {
             new SourceState(from).puts("a", 5);
             assertTrue(from.flush());
-            Bytes first = from.takeSnapshot().orElseThrow().id();
-            assertEquals(
-                    first, from.takeSnapshot().orElseThrow().id(), "nothing was written meanwhile");
-            assertFalse(names("from").contains("checkpoint-2"));
-            from.release(first);
-            assertTrue(names("from").contains("checkpoint-1"));
-            from.release(first);
-            assertFalse(names("from").contains("checkpoint-1"));
+            Bytes shared = takeTwice(from);
+            assertEquals(1, checkpoints("from"));
+            from.release(shared);
+            assertEquals(1, checkpoints("from"));
+            from.release(shared);
+            assertEquals(0, checkpoints("from"));
         }
+    }
+
+    /** A compaction may rewrite a store's files between two snapshots, even without a write. */
+    private static Bytes takeTwice(StateDirectories states) throws IOException {
+        Bytes held = states.takeSnapshot().orElseThrow().id();
+        for (int attempt = 0; attempt < 10; attempt++) {
+            Bytes next = states.takeSnapshot().orElseThrow().id();
+            if (next.equals(held)) return held;
+            states.release(held);
+            held = next;
+        }
+        throw new AssertionError("each snapshot differs, although nothing is written");
+    }
+
+    private long checkpoints(String node) throws Exception {
+        return names(node).stream().filter(name -> name.startsWith("checkpoint-")).count();
     }
 
     @Test
