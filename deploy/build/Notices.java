@@ -21,12 +21,12 @@ final class Notices {
         var notices =
                 new StringBuilder(
                         """
-                Third-party notices
+                        Third-party notices
 
-                The Java runtime in runtime/ has its licences and notices in runtime/legal/.
-                These libraries are in lib/ and lib/s3/. Native code has moved to lib/native/.
+                        The Java runtime in runtime/ has its licences and notices in runtime/legal/.
+                        These libraries are in lib/ and lib/s3/. Native code has moved to lib/native/.
 
-                """);
+                        """);
         Map<String, List<String>> filesByText = new LinkedHashMap<>();
         for (Library library : libraries) {
             notices.append("%s (%s)\n".formatted(library.jar().getFileName(), library.group()));
@@ -43,12 +43,10 @@ final class Notices {
                 }
             }
         }
-        filesByText.forEach(
-                (text, files) ->
-                        notices.append(
-                                "\n%s\n%s\n\n%s\n"
-                                        .formatted(
-                                                "=".repeat(80), String.join("\n", files), text)));
+        filesByText.forEach((text, files) ->
+                notices.append(
+                        "\n%s\n%s\n\n%s\n"
+                                .formatted("=".repeat(80), String.join("\n", files), text)));
         return notices.toString();
     }
 }

@@ -16,22 +16,23 @@ final class Sbom {
         var components = new StringJoiner(",\n");
         components.add(
                 """
-                {"type": "platform", "name": "openjdk", "version": %s, "publisher": %s}"""
+                {"type": "platform", "name": "openjdk", "version": %s, "publisher": %s}\
+                """
                         .formatted(
                                 quote(Runtime.version().toString()),
                                 quote(System.getProperty("java.vendor"))));
         for (Library library : libraries) components.add(component(library));
         return """
-                {
-                  "bomFormat": "CycloneDX",
-                  "specVersion": "1.5",
-                  "version": 1,
-                  "metadata": {"component": {"type": "application", "name": "quorate", "version": %s,
-                    "licenses": [{"license": {"id": "Apache-2.0"}}]}},
-                  "components": [
-                %s  ]
-                }
-                """
+        {
+          "bomFormat": "CycloneDX",
+          "specVersion": "1.5",
+          "version": 1,
+          "metadata": {"component": {"type": "application", "name": "quorate", "version": %s,
+            "licenses": [{"license": {"id": "Apache-2.0"}}]}},
+          "components": [
+        %s  ]
+        }
+        """
                 .formatted(quote(version), components.toString().indent(4));
     }
 
@@ -43,10 +44,11 @@ final class Sbom {
                         .map(licence -> "{\"license\": {\"name\": " + quote(licence.name()) + "}}")
                         .collect(Collectors.joining(", "));
         return """
-                {"type": "library", "group": %s, "name": %s, "version": %s,
-                  "purl": %s,
-                  "hashes": [{"alg": "SHA-256", "content": "%s"}],
-                  "licenses": [%s]}"""
+        {"type": "library", "group": %s, "name": %s, "version": %s,
+          "purl": %s,
+          "hashes": [{"alg": "SHA-256", "content": "%s"}],
+          "licenses": [%s]}\
+        """
                 .formatted(
                         quote(library.group()),
                         quote(library.artifact()),

@@ -20,11 +20,10 @@ final class Tasks {
             List<Future<T>> all = new ArrayList<>();
             for (T item : items) {
                 all.add(
-                        threads.submit(
-                                () -> {
-                                    task.run(item);
-                                    return item;
-                                }));
+                        threads.submit(() -> {
+                            task.run(item);
+                            return item;
+                        }));
             }
             for (Future<T> each : all) each.get();
         } catch (ExecutionException failed) {

@@ -32,18 +32,14 @@ final class ClientFuturesTest {
     private static boolean makesOne(JavaMethod method, Set<JavaMethod> seen) {
         if (!seen.add(method)) return false;
         return method.getMethodCallsFromSelf().stream()
-                .anyMatch(
-                        call ->
-                                Set.of("userFuture", "readFuture")
-                                                .contains(call.getTarget().getName())
-                                        || call.getTargetOwner()
-                                                .getSimpleName()
-                                                .equals("UserFuture")
-                                        || call.getTarget()
-                                                .resolveMember()
-                                                .filter(to -> isOfTheApi(method, to))
-                                                .filter(to -> makesOne(to, seen))
-                                                .isPresent());
+                .anyMatch(call ->
+                        Set.of("userFuture", "readFuture").contains(call.getTarget().getName())
+                                || call.getTargetOwner().getSimpleName().equals("UserFuture")
+                                || call.getTarget()
+                                        .resolveMember()
+                                        .filter(to -> isOfTheApi(method, to))
+                                        .filter(to -> makesOne(to, seen))
+                                        .isPresent());
     }
 
     private static boolean isOfTheApi(JavaMethod method, JavaMethod called) {

@@ -299,12 +299,11 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
                 .setColorScheme(
                         CommandLine.Help.defaultColorScheme(streams.colours() ? Ansi.ON : Ansi.OFF))
                 .setDefaultValueProvider(argument -> fromEnvironment(argument, streams))
-                .setExecutionStrategy(
-                        parsed -> {
-                            SharedOption.check(parsed);
-                            kvctl.globals.enterContext(parsed, streams);
-                            return new CommandLine.RunLast().execute(parsed);
-                        })
+                .setExecutionStrategy(parsed -> {
+                    SharedOption.check(parsed);
+                    kvctl.globals.enterContext(parsed, streams);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
                 .setParameterExceptionHandler(
                         (wrong, words) -> CommandErrors.usage(streams, wrong, words))
                 .setExecutionExceptionHandler(

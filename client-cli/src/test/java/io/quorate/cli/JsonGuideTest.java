@@ -139,12 +139,11 @@ final class JsonGuideTest {
         var lacking = new TreeSet<String>();
         CommandLine whole = Kvctl.whole(KvctlRun.streams());
         whole.getSubcommands()
-                .forEach(
-                        (name, command) -> {
-                            Set<String> parts = command.getSubcommands().keySet();
-                            if (parts.isEmpty()) lacking.add(name);
-                            for (String part : parts) lacking.add(name + " " + part);
-                        });
+                .forEach((name, command) -> {
+                    Set<String> parts = command.getSubcommands().keySet();
+                    if (parts.isEmpty()) lacking.add(name);
+                    for (String part : parts) lacking.add(name + " " + part);
+                });
         lacking.removeIf(name -> page.contains("\n$ kvctl " + name + " "));
         lacking.removeIf(name -> NO_JSON.contains(name));
         assertEquals(Set.of(), lacking);

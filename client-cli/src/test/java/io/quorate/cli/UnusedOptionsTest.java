@@ -221,20 +221,18 @@ final class UnusedOptionsTest {
         options.put("--revision", "2");
         options.put("--max-staleness", "2s");
         var ignored = new ArrayList<String>();
-        EXAMPLES.forEach(
-                (command, examples) -> {
-                    for (String example : examples) {
-                        Done plain = kvctl(command, example);
-                        options.forEach(
-                                (option, value) -> {
-                                    Done with = kvctl(command, example, option, value);
-                                    if (with.refuses(option)) return;
-                                    if (!with.words().equals(plain.words())) return;
-                                    if (SEEN_LATER.contains(command + " " + option)) return;
-                                    ignored.add(command + " " + example + " " + option);
-                                });
-                    }
+        EXAMPLES.forEach((command, examples) -> {
+            for (String example : examples) {
+                Done plain = kvctl(command, example);
+                options.forEach((option, value) -> {
+                    Done with = kvctl(command, example, option, value);
+                    if (with.refuses(option)) return;
+                    if (!with.words().equals(plain.words())) return;
+                    if (SEEN_LATER.contains(command + " " + option)) return;
+                    ignored.add(command + " " + example + " " + option);
                 });
+            }
+        });
         assertEquals("", String.join("\n", ignored));
     }
 
@@ -242,26 +240,25 @@ final class UnusedOptionsTest {
     @Test
     void theOptionsThatNameTheClusterReachTheClient() {
         CommandLine whole = Kvctl.whole(KvctlRun.streams());
-        EXAMPLES.forEach(
-                (command, examples) -> {
-                    CommandLine listing = whole;
-                    for (String name : command.split(" ", -1)) {
-                        listing = listing.getSubcommands().get(name);
-                    }
-                    for (var option : REFUSED_VALUES.entrySet()) {
-                        if (listing.getCommandSpec().findOption(option.getKey()).hidden()) continue;
-                        KvctlRun ran =
-                                kvctl(
-                                                command,
-                                                examples.getFirst(),
-                                                option.getKey(),
-                                                option.getValue().getFirst())
-                                        .ran();
-                        assertTrue(
-                                ran.err().contains(option.getValue().getLast()),
-                                command + ": " + ran.err());
-                    }
-                });
+        EXAMPLES.forEach((command, examples) -> {
+            CommandLine listing = whole;
+            for (String name : command.split(" ", -1)) {
+                listing = listing.getSubcommands().get(name);
+            }
+            for (var option : REFUSED_VALUES.entrySet()) {
+                if (listing.getCommandSpec().findOption(option.getKey()).hidden()) continue;
+                KvctlRun ran =
+                        kvctl(
+                                        command,
+                                        examples.getFirst(),
+                                        option.getKey(),
+                                        option.getValue().getFirst())
+                                .ran();
+                assertTrue(
+                        ran.err().contains(option.getValue().getLast()),
+                        command + ": " + ran.err());
+            }
+        });
     }
 
     @Test
@@ -307,10 +304,9 @@ final class UnusedOptionsTest {
 
     private static void collect(
             String above, Map<String, CommandLine> commands, Collection<String> into) {
-        commands.forEach(
-                (name, command) -> {
-                    if (command.getSubcommands().isEmpty()) into.add(above + name);
-                    else collect(above + name + " ", command.getSubcommands(), into);
-                });
+        commands.forEach((name, command) -> {
+            if (command.getSubcommands().isEmpty()) into.add(above + name);
+            else collect(above + name + " ", command.getSubcommands(), into);
+        });
     }
 }

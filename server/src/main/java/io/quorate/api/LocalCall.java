@@ -91,11 +91,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** Starts the call with all its requests. The call may end before this method returns. */
     public void start(ServerCallHandler<Q, A> handler, Metadata headers, List<Q> all) {
         requests = all.iterator();
-        inContext(
-                () -> {
-                    service = Optional.of(handler.startCall(this, headers));
-                    deliver();
-                });
+        inContext(() -> {
+            service = Optional.of(handler.startCall(this, headers));
+            deliver();
+        });
     }
 
     @Override
@@ -176,11 +175,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
         requests = Collections.emptyIterator();
-        later(
-                () -> {
-                    tracers.forEach(tracer -> tracer.streamClosed(status));
-                    if (service.isPresent()) toService(event);
-                });
+        later(() -> {
+            tracers.forEach(tracer -> tracer.streamClosed(status));
+            if (service.isPresent()) toService(event);
+        });
     }
 
     @Override
@@ -195,12 +193,11 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
             return;
         }
         inTransit.incrementAndGet();
-        later(
-                () -> {
-                    sendMessage(response);
-                    inTransit.decrementAndGet();
-                    ready();
-                });
+        later(() -> {
+            sendMessage(response);
+            inTransit.decrementAndGet();
+            ready();
+        });
     }
 
     @Override

@@ -145,16 +145,14 @@ public final class MethodSpecs {
                     read(TransactionsGrpc.getListMethod()),
                     leader(TransactionsGrpc.getPauseMethod()),
                     leader(LocksGrpc.getLockMethod())
-                            .requires(
-                                    (user, request) ->
-                                            user.mayLock(request.getContext(), request.getName()))
+                            .requires((user, request) ->
+                                    user.mayLock(request.getContext(), request.getName()))
                             .with(Trait.REPEATABLE),
                     leader(LocksGrpc.getUnlockMethod())
                             .requires((user, request) -> user.mayUse(request.getFence())),
                     leader(ElectionsGrpc.getCampaignMethod())
-                            .requires(
-                                    (user, request) ->
-                                            user.mayLock(request.getContext(), request.getName()))
+                            .requires((user, request) ->
+                                    user.mayLock(request.getContext(), request.getName()))
                             .with(Trait.REPEATABLE),
                     leader(ElectionsGrpc.getProclaimMethod())
                             .requires((user, request) -> user.mayUse(request.getFence())),
@@ -283,10 +281,9 @@ public final class MethodSpecs {
 
     private static boolean hasLease(Txn txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .anyMatch(
-                        operation ->
-                                operation.getPut().getLease() != 0
-                                        || (operation.hasTxn() && hasLease(operation.getTxn())));
+                .anyMatch(operation ->
+                        operation.getPut().getLease() != 0
+                                || (operation.hasTxn() && hasLease(operation.getTxn())));
     }
 
     private static Target targetOfMultiTxn(MultiTxnRequest txn) {

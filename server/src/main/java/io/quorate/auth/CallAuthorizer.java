@@ -273,10 +273,9 @@ public final class CallAuthorizer {
                     request.map(present -> ofRequest(present, permissions))
                             .orElseGet(() -> ofUser(RequiredPermissions::isSignedIn));
             case ACCESS_IN_GROUP ->
-                    ofUser(
-                            user ->
-                                    RequiredPermissions.isSignedIn(user)
-                                            && known.sharesGroup(user, group()));
+                    ofUser(user ->
+                            RequiredPermissions.isSignedIn(user)
+                                    && known.sharesGroup(user, group()));
             case ACCESS_LEASE ->
                     ofUser(user -> user.has(Right.LEASE) && known.sharesGroup(user, group()));
             case ACCESS_OPERATE_OR_OWN ->
@@ -359,11 +358,10 @@ public final class CallAuthorizer {
         Verdict verdict = ofUser(user -> permissions.test(permissionsOf(user), request));
         if (verdict instanceof Verdict.Allowed) return verdict;
         Verdict lenient =
-                ofUser(
-                        user ->
-                                request instanceof PipelineRequest
-                                        ? RequiredPermissions.isSignedIn(user)
-                                        : permissionsOf(user).isLeftToTheLog(request));
+                ofUser(user ->
+                        request instanceof PipelineRequest
+                                ? RequiredPermissions.isSignedIn(user)
+                                : permissionsOf(user).isLeftToTheLog(request));
         return lenient instanceof Verdict.Allowed ? new Verdict.Doubtful() : verdict;
     }
 

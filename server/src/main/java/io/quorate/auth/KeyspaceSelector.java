@@ -90,14 +90,11 @@ public final class KeyspaceSelector {
         // Every user may select the default keyspace, because its existence is no secret.
         return node.authenticator
                 .caller(credential)
-                .map(
-                        caller ->
-                                known.authorize(
-                                        known.first(),
-                                        caller,
-                                        user ->
-                                                keyspace == Keyspaces.DEFAULT
-                                                        || user.sees(keyspace)))
+                .map(caller ->
+                        known.authorize(
+                                known.first(),
+                                caller,
+                                user -> keyspace == Keyspaces.DEFAULT || user.sees(keyspace)))
                 .orElse(Access.UNAUTHENTICATED);
     }
 }

@@ -201,10 +201,8 @@ public final class KnownRights {
             Function<KeyspaceTable, Optional<Keyspace>> lookUp) {
         return first.flatMap(state -> lookUp.apply(state.keyspaces()))
                 .filter(this::isInFirstGroup)
-                .map(
-                        keyspace ->
-                                new SelectedKeyspace(
-                                        keyspace.id(), keyspace.name(), GroupId.FIRST, false));
+                .map(keyspace ->
+                        new SelectedKeyspace(keyspace.id(), keyspace.name(), GroupId.FIRST, false));
     }
 
     private boolean isInFirstGroup(Keyspace listed) {
@@ -221,11 +219,8 @@ public final class KnownRights {
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()
                 || !group.isFirst()
-                || user.seesAny(
-                        id ->
-                                select(id)
-                                        .filter(keyspace -> keyspace.group().isFirst())
-                                        .isPresent());
+                || user.seesAny(id ->
+                        select(id).filter(keyspace -> keyspace.group().isFirst()).isPresent());
     }
 
     /** Whether the group is dedicated to a single keyspace, and the user owns that keyspace. */
@@ -255,10 +250,8 @@ public final class KnownRights {
     private long rightsVersion(KeyspaceLocation location) {
         long reported =
                 location.placed()
-                        .flatMap(
-                                set ->
-                                        reports.flatMap(
-                                                all -> all.lastLeader(location.group(), set)))
+                        .flatMap(set ->
+                                reports.flatMap(all -> all.lastLeader(location.group(), set)))
                         .map(leader -> leader.report().rightsVersion())
                         .orElse(0L);
         return Math.max(reported, ofOtherGroup(location.group()).version());

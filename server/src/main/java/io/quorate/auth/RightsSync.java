@@ -103,14 +103,13 @@ public final class RightsSync {
      * rights only at the end of the current event loop iteration.
      */
     private void ended(List<Listener> asked, boolean isCurrent) {
-        loop.execute(
-                () -> {
-                    isReading = false;
-                    hasCaughtUp |= isCurrent;
-                    if (isCurrent) tick(true);
-                    if (!waiting.isEmpty()) read();
-                    asked.forEach(listener -> listener.caughtUp(isCurrent));
-                });
+        loop.execute(() -> {
+            isReading = false;
+            hasCaughtUp |= isCurrent;
+            if (isCurrent) tick(true);
+            if (!waiting.isEmpty()) read();
+            asked.forEach(listener -> listener.caughtUp(isCurrent));
+        });
     }
 
     /** Whether this node has caught up with the leader at least once since it started. */

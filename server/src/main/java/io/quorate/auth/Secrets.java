@@ -81,12 +81,11 @@ public final class Secrets {
     }
 
     static Bytes hmac(byte[] key, String text) {
-        return jdk(
-                () -> {
-                    Mac mac = Mac.getInstance("HmacSHA256");
-                    mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
-                    return Bytes.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-                });
+        return jdk(() -> {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+            return Bytes.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
+        });
     }
 
     static byte[] random(int bytes) {

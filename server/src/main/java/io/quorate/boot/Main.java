@@ -114,10 +114,8 @@ public final class Main {
         Logging.start(config.operation().logLevel());
         Logger log = LoggerFactory.getLogger(Main.class);
         // Log uncaught exceptions, because the JVM's default handler can block on standard error.
-        Thread.setDefaultUncaughtExceptionHandler(
-                (_, failure) ->
-                        log.error(
-                                "a thread has ended: {}", FileFailures.message(failure), failure));
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) ->
+                log.error("a thread has ended: {}", FileFailures.message(failure), failure));
         try {
             var host = HostProcess.dedicated(failure -> halt(log, failure));
             var node = NodeSupervisor.start(config, host);

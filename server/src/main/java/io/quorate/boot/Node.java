@@ -367,11 +367,10 @@ public final class Node implements AutoCloseable {
 
     private static void pause(Executor thread, CompletableFuture<?> end) {
         var begun = new CompletableFuture<Void>();
-        thread.execute(
-                () -> {
-                    begun.complete(null);
-                    end.join();
-                });
+        thread.execute(() -> {
+            begun.complete(null);
+            end.join();
+        });
         begun.join();
     }
 

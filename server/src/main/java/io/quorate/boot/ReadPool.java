@@ -30,11 +30,10 @@ final class ReadPool {
                 THREADS,
                 Thread.ofPlatform()
                         .name("pool-", 1)
-                        .uncaughtExceptionHandler(
-                                (_, failure) -> {
-                                    if (!isRejectedByStoppedLoop(failure, isStopping))
-                                        fatal.accept(failure);
-                                })
+                        .uncaughtExceptionHandler((_, failure) -> {
+                            if (!isRejectedByStoppedLoop(failure, isStopping))
+                                fatal.accept(failure);
+                        })
                         .factory());
     }
 

@@ -119,11 +119,10 @@ final class ReplicaRegistry {
     boolean haveSyncedMembers(Directory directory, Members cluster) {
         return directory.locations().stream()
                 .filter(location -> location.placed().isEmpty())
-                .allMatch(
-                        location ->
-                                find(location.group())
-                                        .filter(replica -> replica.hasSyncedMembers(cluster))
-                                        .isPresent());
+                .allMatch(location ->
+                        find(location.group())
+                                .filter(replica -> replica.hasSyncedMembers(cluster))
+                                .isPresent());
     }
 
     /** Whether a disk quota has stopped a store's writes until this node restarts. */
@@ -198,9 +197,8 @@ final class ReplicaRegistry {
                                 .thenComparingLong(this::liveBytes));
         first.directory()
                 .locations()
-                .forEach(
-                        location ->
-                                groups.merge(location.keyspace().id(), location.group(), larger));
+                .forEach(location ->
+                        groups.merge(location.keyspace().id(), location.group(), larger));
         List<KeyspaceSample> samples = new ArrayList<>();
         for (Keyspace listed : first.keyspaces().all()) {
             Optional<KeyspaceTable> table =
@@ -215,12 +213,10 @@ final class ReplicaRegistry {
                     new KeyspaceSample(listed.name(), held, history, calls.calls(listed.name()));
             boolean standsOut =
                     sample.calls().isPresent()
-                            || held.filter(
-                                            keyspace ->
-                                                    keyspace.limits().hasQuota()
-                                                            || keyspace.limits().historyBytesMax()
-                                                                    > 0
-                                                            || homes.contains(keyspace.id()))
+                            || held.filter(keyspace ->
+                                            keyspace.limits().hasQuota()
+                                                    || keyspace.limits().historyBytesMax() > 0
+                                                    || homes.contains(keyspace.id()))
                                     .isPresent();
             if (standsOut && samples.size() < Directory.CLUSTER_LOCATIONS_MAX) samples.add(sample);
         }

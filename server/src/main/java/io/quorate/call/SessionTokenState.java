@@ -311,14 +311,12 @@ public final class SessionTokenState {
         if (shownEpoch < epoch) return sealed(floors);
         var groups = new TreeMap<Integer, GroupFloor.Builder>();
         floors.getGroupsList().forEach(floor -> groups.put(floor.getGroup(), floor.toBuilder()));
-        revisions.forEach(
-                (group, revision) -> {
-                    GroupFloor.Builder floor =
-                            groups.computeIfAbsent(
-                                    group.value(),
-                                    number -> GroupFloor.newBuilder().setGroup(number));
-                    floor.setRead(Math.max(floor.getRead(), revision));
-                });
+        revisions.forEach((group, revision) -> {
+            GroupFloor.Builder floor =
+                    groups.computeIfAbsent(
+                            group.value(), number -> GroupFloor.newBuilder().setGroup(number));
+            floor.setRead(Math.max(floor.getRead(), revision));
+        });
         var next = floors.toBuilder().setEpoch(shownEpoch).clearGroups();
         groups.values().forEach(next::addGroups);
         return sealed(next.build());

@@ -306,11 +306,10 @@ public final class GrpcPeers implements Outbox {
         // the sender was removed, as happens after a recovery with --sole-survivor.
         if (members.isRemoved(by)) return;
         removal.ifPresent(guard -> guard.reportedBy(by));
-        addresses.forEach(
-                (name, address) -> {
-                    if (NodeId.isValid(name) && !name.equals(self.node().name()))
-                        onHello(new NodeId(name), address);
-                });
+        addresses.forEach((name, address) -> {
+            if (NodeId.isValid(name) && !name.equals(self.node().name()))
+                onHello(new NodeId(name), address);
+        });
     }
 
     /** Whether this node was removed from the cluster, as its log says or a member has said. */

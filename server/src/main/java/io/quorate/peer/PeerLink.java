@@ -360,13 +360,11 @@ final class PeerLink {
 
         @Override
         public void onNext(PeerWelcome welcome) {
-            onLoop(
-                    () -> {
-                        if (welcome.getPong() == 0) welcomed(welcome);
-                        else ponged(welcome);
-                        if (welcome.getMembersCount() > 0)
-                            onRemoved.accept(welcome.getMembersMap());
-                    });
+            onLoop(() -> {
+                if (welcome.getPong() == 0) welcomed(welcome);
+                else ponged(welcome);
+                if (welcome.getMembersCount() > 0) onRemoved.accept(welcome.getMembersMap());
+            });
         }
 
         private void welcomed(PeerWelcome welcome) {
@@ -429,17 +427,16 @@ final class PeerLink {
         public void onError(Throwable cause) {
             Status status = Status.fromThrowable(cause);
             String why = String.valueOf(status.getDescription());
-            onLoop(
-                    () -> {
-                        if (Handshake.isLostDisk(why)) lostDiskGuard.refused(peer);
-                        if (Handshake.isOtherClusterWithData(why, cause))
-                            lostDiskGuard.refusedByOtherCluster(System.nanoTime(), peer);
-                        if (Handshake.isRemoval(why)) {
-                            lostDiskGuard.removed(peer);
-                            onRemoved.accept(Map.of());
-                        }
-                        broken(this, Sockets.describe(status));
-                    });
+            onLoop(() -> {
+                if (Handshake.isLostDisk(why)) lostDiskGuard.refused(peer);
+                if (Handshake.isOtherClusterWithData(why, cause))
+                    lostDiskGuard.refusedByOtherCluster(System.nanoTime(), peer);
+                if (Handshake.isRemoval(why)) {
+                    lostDiskGuard.removed(peer);
+                    onRemoved.accept(Map.of());
+                }
+                broken(this, Sockets.describe(status));
+            });
         }
 
         @Override

@@ -61,13 +61,12 @@ public final class Sockets {
                         .disableRetry()
                         .usePlaintext();
         if (tls.mode() == TlsMode.OFF) return builder.channelType(client());
-        return builder.channelFactory(
-                () -> {
-                    Channel socket =
-                            Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
-                    socket.pipeline().addLast(tls.newHandler(node), new GreetingGate());
-                    return socket;
-                });
+        return builder.channelFactory(() -> {
+            Channel socket =
+                    Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+            socket.pipeline().addLast(tls.newHandler(node), new GreetingGate());
+            return socket;
+        });
     }
 
     /** Describes a failed call's status, with the TLS failure if that was the cause. */

@@ -106,10 +106,9 @@ final class GroupCallsTest {
         assertEquals(2, written.getGroup());
         assertEquals(1, written.getRevision());
         var list =
-                once(
-                        () ->
-                                KeyspacesGrpc.newBlockingStub(channel)
-                                        .list(ListKeyspacesRequest.getDefaultInstance()));
+                once(() ->
+                        KeyspacesGrpc.newBlockingStub(channel)
+                                .list(ListKeyspacesRequest.getDefaultInstance()));
         assertEquals(1, list.getKeyspaces(1).getKeys());
     }
 

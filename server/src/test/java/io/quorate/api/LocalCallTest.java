@@ -116,10 +116,9 @@ final class LocalCallTest {
     void aServiceThatThrowsEndsItsCall() {
         var call = newCall();
         ServerCallHandler<PutRequest, PutResponse> broken =
-                ServerCalls.asyncUnaryCall(
-                        (_, _) -> {
-                            throw new IllegalStateException("a bug");
-                        });
+                ServerCalls.asyncUnaryCall((_, _) -> {
+                    throw new IllegalStateException("a bug");
+                });
 
         assertThrows(
                 IllegalStateException.class,

@@ -168,20 +168,16 @@ final class PlainClientTest {
             var creation = GrpcCalls.keyspace(name);
             int other = node % 3 + 1;
             if (node == 1)
-                done(
-                        () ->
-                                keyspaces(node)
-                                        .create(
-                                                creation.setReplication(Replication.QUORUM)
-                                                        .build()));
+                done(() ->
+                        keyspaces(node)
+                                .create(creation.setReplication(Replication.QUORUM).build()));
             else
-                done(
-                        () ->
-                                keyspaces(node)
-                                        .createInNewGroup(
-                                                CreateKeyspaceInNewGroupRequest.newBuilder()
-                                                        .setKeyspace(creation)
-                                                        .build()));
+                done(() ->
+                        keyspaces(node)
+                                .createInNewGroup(
+                                        CreateKeyspaceInNewGroupRequest.newBuilder()
+                                                .setKeyspace(creation)
+                                                .build()));
 
             assertTrue(
                     done(() -> kv(other).put(put(name, "k").build())).getHeader().getGroup() > 3);
@@ -193,13 +189,9 @@ final class PlainClientTest {
                                 .getKeyspace()
                                 .getLimits()
                                 .getKeysMax());
-            done(
-                    () ->
-                            keyspaces(other)
-                                    .delete(
-                                            DeleteKeyspaceRequest.newBuilder()
-                                                    .setName(name)
-                                                    .build()));
+            done(() ->
+                    keyspaces(other)
+                            .delete(DeleteKeyspaceRequest.newBuilder().setName(name).build()));
             Await.until(
                     "it is gone",
                     () ->

@@ -68,11 +68,10 @@ class ArchitectureTest {
 
     @TestFactory
     Stream<DynamicTest> everyOffenderIsFound() {
-        return rules().flatMap(
-                        rule -> {
-                            String found = details(rule);
-                            return rule.offenders().stream().map(who -> isFound(rule, who, found));
-                        });
+        return rules().flatMap(rule -> {
+            String found = details(rule);
+            return rule.offenders().stream().map(who -> isFound(rule, who, found));
+        });
     }
 
     private static String details(ArchitectureRule rule) {

@@ -130,15 +130,8 @@ final class AccessControlTest {
 
     private String tokenOf(AccessControl issuer, Tokens.Expiry expiry) throws InterruptedException {
         String token =
-                await(
-                        then ->
-                                issuer.tokens()
-                                        .issue(
-                                                expiry,
-                                                state.epoch(),
-                                                ROOT,
-                                                Assertions::fail,
-                                                then));
+                await(then ->
+                        issuer.tokens().issue(expiry, state.epoch(), ROOT, Assertions::fail, then));
         change(new AccountChange.AddSigningKey(issuer.tokens().publicKey().orElseThrow()));
         return token;
     }
@@ -151,21 +144,20 @@ final class AccessControlTest {
             Metadata headers,
             Consumer<Status.Code> later)
             throws InterruptedException {
-        return await(
-                then -> {
-                    var call = new RecordingCall<>(method, address, then.andThen(later));
-                    ServerCall.Listener<Q> client =
-                            dispatch(
-                                    port,
-                                    call,
-                                    headers,
-                                    (_, _) -> {
-                                        then.accept(Status.Code.OK);
-                                        return new ServerCall.Listener<>() {};
-                                    });
-                    client.onMessage(method.parseRequest(InputStream.nullInputStream()));
-                    client.onHalfClose();
-                });
+        return await(then -> {
+            var call = new RecordingCall<>(method, address, then.andThen(later));
+            ServerCall.Listener<Q> client =
+                    dispatch(
+                            port,
+                            call,
+                            headers,
+                            (_, _) -> {
+                                then.accept(Status.Code.OK);
+                                return new ServerCall.Listener<>() {};
+                            });
+            client.onMessage(method.parseRequest(InputStream.nullInputStream()));
+            client.onHalfClose();
+        });
     }
 
     private <Q, A> ServerCall.Listener<Q> dispatch(
@@ -435,11 +427,10 @@ final class AccessControlTest {
             var meter =
                     CallMeter.factory(memory, loop::add).newServerStreamTracer("", new Metadata());
             meter.filterContext(Context.ROOT)
-                    .call(
-                            () -> {
-                                CallMeter.ofCall().setUnauthenticated(true);
-                                return watch(secret);
-                            });
+                    .call(() -> {
+                        CallMeter.ofCall().setUnauthenticated(true);
+                        return watch(secret);
+                    });
             assertEquals(secret.equals(token) ? 0 : 1, memory.unauthenticatedCalls().get());
         }
         assertFalse(node.isUnauthenticated(call, header));
@@ -459,15 +450,14 @@ final class AccessControlTest {
                         (its, _, then) -> node.verify(its, header, then));
 
         meter.filterContext(Context.ROOT)
-                .call(
-                        () ->
-                                limiter.interceptCall(
-                                        call,
-                                        new Metadata(),
-                                        (paused, _) -> {
-                                            paused.request(2);
-                                            return new ServerCall.Listener<>() {};
-                                        }));
+                .call(() ->
+                        limiter.interceptCall(
+                                call,
+                                new Metadata(),
+                                (paused, _) -> {
+                                    paused.request(2);
+                                    return new ServerCall.Listener<>() {};
+                                }));
         assertEquals(List.of(0, 1), List.of(call.requested, memory.unauthenticatedCalls().get()));
 
         while (call.requested == 0) loop.take().run();
@@ -520,16 +510,10 @@ final class AccessControlTest {
         change(new AccountChange.Enable(HASH));
         String token = tokenOf(node(CLUSTER));
         String unpublished =
-                await(
-                        then ->
-                                node(CLUSTER)
-                                        .tokens()
-                                        .issue(
-                                                Tokens.Expiry.FIXED,
-                                                0,
-                                                ROOT,
-                                                Assertions::fail,
-                                                then));
+                await(then ->
+                        node(CLUSTER)
+                                .tokens()
+                                .issue(Tokens.Expiry.FIXED, 0, ROOT, Assertions::fail, then));
         byte[] prolonged = Base64.getUrlDecoder().decode(token.substring(Tokens.PREFIX.length()));
         prolonged[prolonged.length - 65]++;
 
@@ -614,15 +598,14 @@ final class AccessControlTest {
 
     private Status.Code signIn(Passwords passwords, String user, String password, String address)
             throws InterruptedException {
-        return await(
-                then ->
-                        passwords.check(
-                                state.accounts().named(user),
-                                user,
-                                password,
-                                address,
-                                why -> then.accept(why.getStatus().getCode()),
-                                _ -> then.accept(Status.Code.OK)));
+        return await(then ->
+                passwords.check(
+                        state.accounts().named(user),
+                        user,
+                        password,
+                        address,
+                        why -> then.accept(why.getStatus().getCode()),
+                        _ -> then.accept(Status.Code.OK)));
     }
 
     @Test

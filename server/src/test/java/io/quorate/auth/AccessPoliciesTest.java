@@ -80,21 +80,22 @@ final class AccessPoliciesTest {
     private static final Map<String, String> DEMANDS =
             table(
                     """
-            Health OPEN, ServerReflection SIGNED_IN,
-                    Peer MEMBER, Clients IN_GROUP, Leases LEASE,
-                    Digests OBSERVE, History OPERATE_OR_OWN, History/SkipRevisions WRITE,
-            Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
-            Kv WRITE, Kv/Get READ, Kv/Range READ,
-            Loading DUMP, Loading/Load LOAD, Transactions OBSERVE, Transactions/Pause BACKUP,
-            Placement OPERATE, Placement/Status SIGNED_IN,
-            Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
-            Standby/Recover RECOVER, Diagnostics OBSERVE,
-            Elections LOCK, Elections/Leader READ, Elections/Observe READ,
-            Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE, Cluster/Lineage SIGNED_IN,
-            Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
-            Users ROOT, Users/SetPassword ROOT_OR_SELF, Users/SignOut ROOT_OR_SELF,
-            Auth MEMBER, Auth/SignIn OPEN, Auth/Status SIGNED_IN,
-                    Auth/Enable FIRST_USER, Auth/Disable ROOT""");
+                    Health OPEN, ServerReflection SIGNED_IN,
+                            Peer MEMBER, Clients IN_GROUP, Leases LEASE,
+                            Digests OBSERVE, History OPERATE_OR_OWN, History/SkipRevisions WRITE,
+                    Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
+                    Kv WRITE, Kv/Get READ, Kv/Range READ,
+                    Loading DUMP, Loading/Load LOAD, Transactions OBSERVE, Transactions/Pause BACKUP,
+                    Placement OPERATE, Placement/Status SIGNED_IN,
+                    Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
+                    Standby/Recover RECOVER, Diagnostics OBSERVE,
+                    Elections LOCK, Elections/Leader READ, Elections/Observe READ,
+                    Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE, Cluster/Lineage SIGNED_IN,
+                    Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
+                    Users ROOT, Users/SetPassword ROOT_OR_SELF, Users/SignOut ROOT_OR_SELF,
+                    Auth MEMBER, Auth/SignIn OPEN, Auth/Status SIGNED_IN,
+                            Auth/Enable FIRST_USER, Auth/Disable ROOT\
+                    """);
 
     private static final Set<ErrorReason> REFUSED =
             EnumSet.of(ErrorReason.PERMISSION_DENIED, ErrorReason.UNAUTHENTICATED);

@@ -79,10 +79,9 @@ final class CallAuthorizerTest {
                         .filter(name -> !name.isEmpty())
                         .collect(Collectors.toSet()),
                 Stream.of(AccessPolicy.values())
-                        .filter(
-                                policy ->
-                                        beforeRequest(authorizer(policy, headers))
-                                                instanceof Verdict.Allowed)
+                        .filter(policy ->
+                                beforeRequest(authorizer(policy, headers))
+                                        instanceof Verdict.Allowed)
                         .map(policy -> policy.name().replace("ACCESS_", ""))
                         .collect(Collectors.toSet()));
     }
@@ -290,10 +289,8 @@ final class CallAuthorizerTest {
                                 PutRequest.getDefaultInstance(),
                                 numbered.build(),
                                 PipelineRequest.getDefaultInstance())
-                        .map(
-                                request ->
-                                        call.authorize(Optional.of(request), (_, _) -> false)
-                                                .getClass())
+                        .map(request ->
+                                call.authorize(Optional.of(request), (_, _) -> false).getClass())
                         .toList());
     }
 

@@ -108,10 +108,9 @@ final class OpenClusterTest {
             long lease =
                     done(() -> LeasesGrpc.newBlockingV2Stub(node.anonymous()).grant(grant))
                             .getLease();
-            done(
-                    () ->
-                            KvGrpc.newBlockingV2Stub(node.anonymous())
-                                    .put(put("", "service").setLease(lease).build()));
+            done(() ->
+                    KvGrpc.newBlockingV2Stub(node.anonymous())
+                            .put(put("", "service").setLease(lease).build()));
             var other =
                     LeasesGrpc.newBlockingV2Stub(
                             node.as(

@@ -97,67 +97,67 @@ final class RequestPermissionsTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            Kv/Get      | key: 'r'                                                         | true
-            Kv/Get      | key: 'w'                                                         | false
-            Kv/Get      | key: 'r' context { keyspace: 'other' }                           | false
-            Kv/Get      | key: 'r' context { keyspace: 'unknown' }                         | false
-            Kv/Get      | key: 'w' context { quorum { for_backup: true } }                 | false
-            Kv/Range    | start: 'r' end: 't'                                              | true
-            Kv/Range    | start: 'r' end: 'u'                                              | false
-            Kv/Range    | start: 'r'                                                       | false
-            Watch/Watch | key: 'r'                                                         | true
-            Watch/Watch | key: 'w'                                                         | false
-            Watch/Watch | range { start: 'r' end: 't' }                                    | true
-            Watch/Watch | range { start: 'q' end: 't' }                                    | false
-            Kv/Put      | key: 'w'                                                         | true
-            Kv/Put      | key: 'r'                                                         | false
-            Kv/Put      | key: 'w' return_previous: true                                   | false
-            Kv/Put      | key: 's' return_previous: true                                   | true
-            Kv/Put      | key: 'w' lease: 7                                                | false
-            Kv/Put      | key: 'w' context { fence { key: 'l/7' } }                        | true
-            Kv/Put      | key: 'w' context { fence { key: 'm/7' } }                        | false
-            Kv/Put      | key: 'w' context { fence { key: 'l/7' keyspace: 'other' } }      | false
-            Kv/Delete   | key: 'w'                                                         | true
-            Kv/Delete   | key: 'r'                                                         | false
-            Kv/Delete   | range { start: 'w' end: 'x' }                                    | true
-            Kv/Delete   | range { start: 's' end: 'x' }                                    | false
-            Kv/Delete   | key: 'w' return_previous: true                                   | false
-            Kv/Delete   | key: 'w' context { fence { key: 'm/7' } }                        | false
-            Kv/Update   | key: 's' increment: 1                                            | true
-            Kv/Update   | key: 'w' increment: 1                                            | false
-            Kv/Update   | key: 'w'                                                         | true
-            Kv/Update   | key: 'r'                                                         | false
-            Kv/Txn      | txn { compares { key: 'r' } success { put { key: 'w' } } }       | true
-            Kv/Txn      | txn { compares { key: 'w' } }                                    | false
-            Kv/Txn      | txn { compares { range { start: 'r' end: 'x' } } }               | false
-            Kv/Txn      | txn { failure { put { key: 'r' } } }                             | false
-            Kv/Txn      | txn { success { put { key: 'w' lease: 7 } } }                    | false
-            Kv/Txn      | txn { success { read { key: 'r' } } success { } }                | true
-            Kv/Txn      | txn { success { read { key: 'w' } } }                            | false
-            Kv/Txn      | txn { success { delete { key: 'w' } } }                          | true
-            Kv/Txn      | txn { success { delete { key: 'w' return_previous: true } } }    | false
-            Kv/Txn      | txn { success { txn { failure { delete { key: 'r' } } } } }      | false
-            Kv/Txn      | context { keyspace: 'other' }                                    | false
-            Kv/Txn      | context { fence { key: 'm/7' } }                                 | false
-            Kv/MultiTxn | parts { txn { success { put { key: 'w' } } } }                   | true
-            Kv/MultiTxn | parts { } parts { txn { success { put { key: 'r' } } } }         | false
-            Kv/MultiTxn | parts { } parts { keyspace: 'other' }                            | false
-            Kv/Pipeline | operations { get { key: 'r' } } operations { put { key: 'w' } }  | true
-            Kv/Pipeline | operations { } operations { get { key: 'w' } }                   | false
-            Kv/Pipeline | operations { put { key: 'r' } }                                  | false
-            Kv/Pipeline | operations { delete { key: 'r' } }                               | false
-            Kv/Pipeline | operations { txn { txn { compares { key: 'w' } } } }             | false
-            Elections/Leader   | name: 'r'                                                 | true
-            Elections/Leader   | name: 'l'                                                 | false
-            Locks/Lock         | name: 'l'                                                 | false
-            Locks/Unlock       | fence { key: 'l/7' }                                      | false
-            Keyspaces/Describe | name: 'default'                                           | true
-            Keyspaces/Describe | name: 'other'                                             | false
-            Loading/DumpKeys   | ""                                                        | false
-            Loading/Load       | ""                                                        | false
-            Users/SignOut      | name: 'app'                                               | true
-            Users/SignOut      | name: 'root'                                              | false
-            """)
+                    Kv/Get      | key: 'r'                                                         | true
+                    Kv/Get      | key: 'w'                                                         | false
+                    Kv/Get      | key: 'r' context { keyspace: 'other' }                           | false
+                    Kv/Get      | key: 'r' context { keyspace: 'unknown' }                         | false
+                    Kv/Get      | key: 'w' context { quorum { for_backup: true } }                 | false
+                    Kv/Range    | start: 'r' end: 't'                                              | true
+                    Kv/Range    | start: 'r' end: 'u'                                              | false
+                    Kv/Range    | start: 'r'                                                       | false
+                    Watch/Watch | key: 'r'                                                         | true
+                    Watch/Watch | key: 'w'                                                         | false
+                    Watch/Watch | range { start: 'r' end: 't' }                                    | true
+                    Watch/Watch | range { start: 'q' end: 't' }                                    | false
+                    Kv/Put      | key: 'w'                                                         | true
+                    Kv/Put      | key: 'r'                                                         | false
+                    Kv/Put      | key: 'w' return_previous: true                                   | false
+                    Kv/Put      | key: 's' return_previous: true                                   | true
+                    Kv/Put      | key: 'w' lease: 7                                                | false
+                    Kv/Put      | key: 'w' context { fence { key: 'l/7' } }                        | true
+                    Kv/Put      | key: 'w' context { fence { key: 'm/7' } }                        | false
+                    Kv/Put      | key: 'w' context { fence { key: 'l/7' keyspace: 'other' } }      | false
+                    Kv/Delete   | key: 'w'                                                         | true
+                    Kv/Delete   | key: 'r'                                                         | false
+                    Kv/Delete   | range { start: 'w' end: 'x' }                                    | true
+                    Kv/Delete   | range { start: 's' end: 'x' }                                    | false
+                    Kv/Delete   | key: 'w' return_previous: true                                   | false
+                    Kv/Delete   | key: 'w' context { fence { key: 'm/7' } }                        | false
+                    Kv/Update   | key: 's' increment: 1                                            | true
+                    Kv/Update   | key: 'w' increment: 1                                            | false
+                    Kv/Update   | key: 'w'                                                         | true
+                    Kv/Update   | key: 'r'                                                         | false
+                    Kv/Txn      | txn { compares { key: 'r' } success { put { key: 'w' } } }       | true
+                    Kv/Txn      | txn { compares { key: 'w' } }                                    | false
+                    Kv/Txn      | txn { compares { range { start: 'r' end: 'x' } } }               | false
+                    Kv/Txn      | txn { failure { put { key: 'r' } } }                             | false
+                    Kv/Txn      | txn { success { put { key: 'w' lease: 7 } } }                    | false
+                    Kv/Txn      | txn { success { read { key: 'r' } } success { } }                | true
+                    Kv/Txn      | txn { success { read { key: 'w' } } }                            | false
+                    Kv/Txn      | txn { success { delete { key: 'w' } } }                          | true
+                    Kv/Txn      | txn { success { delete { key: 'w' return_previous: true } } }    | false
+                    Kv/Txn      | txn { success { txn { failure { delete { key: 'r' } } } } }      | false
+                    Kv/Txn      | context { keyspace: 'other' }                                    | false
+                    Kv/Txn      | context { fence { key: 'm/7' } }                                 | false
+                    Kv/MultiTxn | parts { txn { success { put { key: 'w' } } } }                   | true
+                    Kv/MultiTxn | parts { } parts { txn { success { put { key: 'r' } } } }         | false
+                    Kv/MultiTxn | parts { } parts { keyspace: 'other' }                            | false
+                    Kv/Pipeline | operations { get { key: 'r' } } operations { put { key: 'w' } }  | true
+                    Kv/Pipeline | operations { } operations { get { key: 'w' } }                   | false
+                    Kv/Pipeline | operations { put { key: 'r' } }                                  | false
+                    Kv/Pipeline | operations { delete { key: 'r' } }                               | false
+                    Kv/Pipeline | operations { txn { txn { compares { key: 'w' } } } }             | false
+                    Elections/Leader   | name: 'r'                                                 | true
+                    Elections/Leader   | name: 'l'                                                 | false
+                    Locks/Lock         | name: 'l'                                                 | false
+                    Locks/Unlock       | fence { key: 'l/7' }                                      | false
+                    Keyspaces/Describe | name: 'default'                                           | true
+                    Keyspaces/Describe | name: 'other'                                             | false
+                    Loading/DumpKeys   | ""                                                        | false
+                    Loading/Load       | ""                                                        | false
+                    Users/SignOut      | name: 'app'                                               | true
+                    Users/SignOut      | name: 'root'                                              | false
+                    """)
     void aRequestNeedsTheRightsOfAllItsParts(String method, String request, boolean isAllowed)
             throws TextFormat.ParseException {
         assertEquals(isAllowed, may(app, method, request));

@@ -168,11 +168,8 @@ final class RightsTest {
                         .build();
 
         assertDenied(() -> watches.watch(endless).read());
-        assertDenied(
-                () ->
-                        kv(app, "")
-                                .range(RangeRequest.newBuilder().setStart(bytes("a")).build())
-                                .read());
+        assertDenied(() ->
+                kv(app, "").range(RangeRequest.newBuilder().setStart(bytes("a")).build()).read());
         assertTrue(
                 done(() ->
                                 kv(app, "")
@@ -198,13 +195,8 @@ final class RightsTest {
                         .setRelation(Relation.EQUAL)
                         .setVersion(0);
 
-        assertDenied(
-                () ->
-                        txn(
-                                app,
-                                Txn.newBuilder()
-                                        .addSuccess(putOf("mine", false))
-                                        .addFailure(nested)));
+        assertDenied(() ->
+                txn(app, Txn.newBuilder().addSuccess(putOf("mine", false)).addFailure(nested)));
         assertDenied(() -> txn(app, Txn.newBuilder().addSuccess(putOf("mine", true))));
         assertDenied(() -> txn(app, Txn.newBuilder().addCompares(compare)));
         assertTrue(
@@ -295,13 +287,12 @@ final class RightsTest {
         ErrorDetail repeated = detail(refusal(() -> kv(app, "").put(write)));
         assertEquals(ErrorReason.ANSWER_NOT_KEPT, repeated.getReason());
         assertEquals(OperationOutcome.DONE, repeated.getOutcome());
-        assertDenied(
-                () ->
-                        kv(app, "")
-                                .put(
-                                        write.toBuilder()
-                                                .setContext(numbered.toBuilder().setSequence(2))
-                                                .build()));
+        assertDenied(() ->
+                kv(app, "")
+                        .put(
+                                write.toBuilder()
+                                        .setContext(numbered.toBuilder().setSequence(2))
+                                        .build()));
     }
 
     @Test
@@ -315,13 +306,9 @@ final class RightsTest {
         assertDenied(() -> kv(locker, "").put(put("", fence.getKey().toStringUtf8()).build()));
         assertDenied(() -> locks.lock(lock.setName(bytes("job/other")).build()));
         for (Fence staleOrNot : List.of(fence, fence.toBuilder().setCreateRevision(1).build())) {
-            assertDenied(
-                    () ->
-                            kv(writer, "")
-                                    .put(
-                                            put("", "k")
-                                                    .setContext(in("").setFence(staleOrNot))
-                                                    .build()));
+            assertDenied(() ->
+                    kv(writer, "")
+                            .put(put("", "k").setContext(in("").setFence(staleOrNot)).build()));
         }
         assertTrue(
                 done(() -> locks.unlock(UnlockRequest.newBuilder().setFence(fence).build()))
@@ -392,18 +379,16 @@ final class RightsTest {
                                 + " reason: PERMISSION_DENIED\noutcome: NOT_DONE\n"),
                 answers);
         var listed =
-                done(
-                        () ->
-                                KeyspacesGrpc.newBlockingV2Stub(member)
-                                        .list(ListKeyspacesRequest.getDefaultInstance()));
+                done(() ->
+                        KeyspacesGrpc.newBlockingV2Stub(member)
+                                .list(ListKeyspacesRequest.getDefaultInstance()));
         assertEquals(
                 List.of("default"),
                 listed.getKeyspacesList().stream().map(Keyspace::getName).toList());
         var groups =
-                done(
-                        () ->
-                                GroupsGrpc.newBlockingV2Stub(member)
-                                        .list(ListGroupsRequest.getDefaultInstance()));
+                done(() ->
+                        GroupsGrpc.newBlockingV2Stub(member)
+                                .list(ListGroupsRequest.getDefaultInstance()));
         assertEquals(List.of(1), groups.getGroupsList().stream().map(Group::getNumber).toList());
         assertEquals(List.of(), groups.getServingRingsList());
     }
@@ -442,10 +427,9 @@ final class RightsTest {
         assertEquals(List.of(), cluster.revoke(app, read).getLaggingKeyspacesList());
         rootPuts(keyspace, "watched");
 
-        assertDenied(
-                () -> {
-                    while (true) events.addAll(watch.read().getEventsList());
-                });
+        assertDenied(() -> {
+            while (true) events.addAll(watch.read().getEventsList());
+        });
         assertEquals(
                 List.of(before, last),
                 events.stream().map(event -> event.getKv().getModRevision()).toList());
@@ -473,14 +457,13 @@ final class RightsTest {
         assertEquals(
                 List.of(denied, denied, denied, ErrorReason.ERROR_REASON_UNSPECIFIED), results);
 
-        done(
-                () ->
-                        cluster.users()
-                                .deleteKey(
-                                        ApiKeyRequest.newBuilder()
-                                                .setName(app.name())
-                                                .setKeyName("key")
-                                                .build()));
+        done(() ->
+                cluster.users()
+                        .deleteKey(
+                                ApiKeyRequest.newBuilder()
+                                        .setName(app.name())
+                                        .setKeyName("key")
+                                        .build()));
 
         assertUnauthenticated(pipeline::read);
     }
@@ -501,13 +484,12 @@ final class RightsTest {
                         .watch(WatchRequest.newBuilder().setKey(bytes("quiet")).build());
         watch.read();
 
-        done(
-                () ->
-                        cluster.users()
-                                .revokeCertificate(
-                                        RevokeCertificateRequest.newBuilder()
-                                                .setFingerprint(certificate.fingerprint())
-                                                .build()));
+        done(() ->
+                cluster.users()
+                        .revokeCertificate(
+                                RevokeCertificateRequest.newBuilder()
+                                        .setFingerprint(certificate.fingerprint())
+                                        .build()));
 
         assertUnauthenticated(watch::read);
         assertUnauthenticated(() -> KvGrpc.newBlockingV2Stub(channel).get(get("", "k").build()));
@@ -525,17 +507,15 @@ final class RightsTest {
                 cluster.nodes.secure(
                         cluster.clientPort(1), cluster.nodes.ca.node("n9").keyManagers());
         var status =
-                done(
-                        () ->
-                                ClusterGrpc.newBlockingV2Stub(node)
-                                        .status(StatusRequest.getDefaultInstance()));
+                done(() ->
+                        ClusterGrpc.newBlockingV2Stub(node)
+                                .status(StatusRequest.getDefaultInstance()));
         assertEquals("n1", status.getHeader().getNode());
         assertTrue(status.getDigest().isEmpty());
         var groups =
-                done(
-                        () ->
-                                GroupsGrpc.newBlockingV2Stub(node)
-                                        .list(ListGroupsRequest.getDefaultInstance()));
+                done(() ->
+                        GroupsGrpc.newBlockingV2Stub(node)
+                                .list(ListGroupsRequest.getDefaultInstance()));
         assertFalse(groups.toString().contains("orders"), groups::toString);
     }
 
@@ -573,11 +553,9 @@ final class RightsTest {
                         .getHeader()
                         .getNode());
         for (Channel channel : List.of(node, cluster.root(1), outsider)) {
-            assertDenied(
-                    () ->
-                            KvGrpc.newBlockingV2Stub(
-                                            with(channel, "quorate-caller", "1,0,127.0.0.1"))
-                                    .get(get("", "k").build()));
+            assertDenied(() ->
+                    KvGrpc.newBlockingV2Stub(with(channel, "quorate-caller", "1,0,127.0.0.1"))
+                            .get(get("", "k").build()));
         }
         var ofOutsider =
                 KvGrpc.newBlockingV2Stub(with(outsider, "quorate-caller", "1,0,127.0.0.1"));
@@ -610,10 +588,8 @@ final class RightsTest {
         done(() -> self.setPassword(change.setName(app.name()).build()));
 
         for (int node : UserCluster.ALL)
-            assertUnauthenticated(
-                    () ->
-                            KvGrpc.newBlockingV2Stub(cluster.as(node, token))
-                                    .get(get("", "k").build()));
+            assertUnauthenticated(() ->
+                    KvGrpc.newBlockingV2Stub(cluster.as(node, token)).get(get("", "k").build()));
         String wrong =
                 refusal(() -> signIn(cluster.anonymous(1), app.name(), "first")).getMessage();
         assertEquals("UNAUTHENTICATED: wrong user name or password; not done", wrong);
@@ -657,13 +633,9 @@ final class RightsTest {
         for (String name : List.of("", "a\nb", "<b>", "a b", "\u202eroot", "a".repeat(65))) {
             assertEquals(
                     ErrorReason.INVALID,
-                    reason(
-                            () ->
-                                    cluster.users()
-                                            .add(
-                                                    AddUserRequest.newBuilder()
-                                                            .setName(name)
-                                                            .build())));
+                    reason(() ->
+                            cluster.users()
+                                    .add(AddUserRequest.newBuilder().setName(name).build())));
         }
     }
 }

@@ -140,13 +140,8 @@ final class TenantSecrecyTest {
         List<Callable<Void>> all = new ArrayList<>();
         for (Call call : calls.all()) {
             if (call.takesName())
-                all.add(
-                        () ->
-                                compare(
-                                        call,
-                                        neighbours,
-                                        NOBODY,
-                                        name -> target(entry, name, Map.of())));
+                all.add(() ->
+                        compare(call, neighbours, NOBODY, name -> target(entry, name, Map.of())));
             if (call.name().startsWith("quorate."))
                 all.add(() -> compare(call, groups, 999, this::inGroup));
             all.add(() -> compare(call, neighbours, NOBODY, name -> naming(entry, name)));

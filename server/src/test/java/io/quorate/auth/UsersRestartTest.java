@@ -77,10 +77,9 @@ final class UsersRestartTest {
                             return detail(refused).getReason() == ErrorReason.NOT_CONFIRMED;
                         }
                     });
-            done(
-                    () ->
-                            ClusterGrpc.newBlockingV2Stub(cluster.as(3, token))
-                                    .status(StatusRequest.getDefaultInstance()));
+            done(() ->
+                    ClusterGrpc.newBlockingV2Stub(cluster.as(3, token))
+                            .status(StatusRequest.getDefaultInstance()));
 
             int port = cluster.nodes.config(1).addresses().peerListen().port();
             var refused =

@@ -149,14 +149,13 @@ final class NodeTest {
     }
 
     private void put(String key, int bytes) throws Exception {
-        done(
-                () ->
-                        KvGrpc.newBlockingV2Stub(channel)
-                                .put(
-                                        PutRequest.newBuilder()
-                                                .setKey(ByteString.copyFromUtf8(key))
-                                                .setValue(ByteString.copyFrom(new byte[bytes]))
-                                                .build()));
+        done(() ->
+                KvGrpc.newBlockingV2Stub(channel)
+                        .put(
+                                PutRequest.newBuilder()
+                                        .setKey(ByteString.copyFromUtf8(key))
+                                        .setValue(ByteString.copyFrom(new byte[bytes]))
+                                        .build()));
     }
 
     @Test
@@ -259,14 +258,13 @@ final class NodeTest {
     /** A range, a watch, a wait for a lock, and streams: nobody reads more than one response. */
     private List<Reader<?, ?>> openOneOfEach() throws Exception {
         for (long lease : List.of(1L, 2L)) {
-            done(
-                    () ->
-                            LeasesGrpc.newBlockingV2Stub(channel)
-                                    .grant(
-                                            GrantLeaseRequest.newBuilder()
-                                                    .setLease(lease)
-                                                    .setTtlMs(60_000)
-                                                    .build()));
+            done(() ->
+                    LeasesGrpc.newBlockingV2Stub(channel)
+                            .grant(
+                                    GrantLeaseRequest.newBuilder()
+                                            .setLease(lease)
+                                            .setTtlMs(60_000)
+                                            .build()));
         }
         var lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("jobs"));
         assertTrue(

@@ -20,10 +20,9 @@ class ReadPoolTest {
         var fatal = new CompletableFuture<Throwable>();
         var damaged = new InvariantViolation("a read of the store failed: Corruption");
         try (var pool = ReadPool.start(() -> false, fatal::complete)) {
-            pool.execute(
-                    () -> {
-                        throw damaged;
-                    });
+            pool.execute(() -> {
+                throw damaged;
+            });
             assertSame(damaged, fatal.get(60, TimeUnit.SECONDS));
         }
     }
@@ -40,15 +39,13 @@ class ReadPoolTest {
                     return true;
                 };
         try (var pool = ReadPool.start(isStopping, fatal::complete)) {
-            pool.execute(
-                    () -> {
-                        throw new RejectedExecutionException("event executor terminated");
-                    });
+            pool.execute(() -> {
+                throw new RejectedExecutionException("event executor terminated");
+            });
             assertTrue(isLookedAt.await(60, TimeUnit.SECONDS));
-            pool.execute(
-                    () -> {
-                        throw damaged;
-                    });
+            pool.execute(() -> {
+                throw damaged;
+            });
             assertSame(damaged, fatal.get(60, TimeUnit.SECONDS));
         }
     }

@@ -146,13 +146,12 @@ public final class ServedCalls implements AutoCloseable {
 
     private void addEtcdJson() {
         EtcdJsonRoutes.all()
-                .forEach(
-                        (path, method) ->
-                                addHttp(
-                                        "POST",
-                                        "/v3/" + path,
-                                        takesName(method),
-                                        target -> json(method, target)));
+                .forEach((path, method) ->
+                        addHttp(
+                                "POST",
+                                "/v3/" + path,
+                                takesName(method),
+                                target -> json(method, target)));
         for (String path : List.of("/health", "/version")) addHttp("GET", path, false, _ -> "");
     }
 

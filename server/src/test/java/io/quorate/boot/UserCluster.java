@@ -60,12 +60,11 @@ public final class UserCluster implements AutoCloseable {
                                 >= ClusterVersion.WITH_USERS);
         var keyspaces = KeyspacesGrpc.newBlockingV2Stub(root(1));
         done(() -> keyspaces.create(keyspace("side").build()));
-        done(
-                () ->
-                        keyspaces.createInNewGroup(
-                                CreateKeyspaceInNewGroupRequest.newBuilder()
-                                        .setKeyspace(keyspace("orders"))
-                                        .build()));
+        done(() ->
+                keyspaces.createInNewGroup(
+                        CreateKeyspaceInNewGroupRequest.newBuilder()
+                                .setKeyspace(keyspace("orders"))
+                                .build()));
         done(() -> keyspaces.create(keyspace("carts").setReplication(Replication.QUORUM).build()));
         var auth = AuthGrpc.newBlockingV2Stub(root(1));
         Call<?> enable = () -> auth.enable(EnableAuthRequest.getDefaultInstance());
@@ -79,10 +78,9 @@ public final class UserCluster implements AutoCloseable {
      */
     public void awaitRights() throws Exception {
         for (int node : ALL)
-            done(
-                    () ->
-                            UsersGrpc.newBlockingV2Stub(root(node))
-                                    .list(ListUsersRequest.getDefaultInstance()));
+            done(() ->
+                    UsersGrpc.newBlockingV2Stub(root(node))
+                            .list(ListUsersRequest.getDefaultInstance()));
     }
 
     public void start(int node, String... flags) throws Exception {

@@ -113,11 +113,10 @@ final class LivePeerLinkTest {
     void sentFramesFreeCapacityForMore() throws InterruptedException {
         awaitUp();
         for (int i = 0; i < 20; i++) {
-            loop.run(
-                    () -> {
-                        link.add(PeerMessage.getDefaultInstance(), FRAME_BYTES);
-                        link.flush();
-                    });
+            loop.run(() -> {
+                link.add(PeerMessage.getDefaultInstance(), FRAME_BYTES);
+                link.flush();
+            });
             while (frames.take().getMessagesCount() == 0) {}
         }
         var capacity = new CompletableFuture<Long>();

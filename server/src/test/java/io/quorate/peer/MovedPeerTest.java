@@ -171,12 +171,8 @@ final class MovedPeerTest {
         onLoop(link::open);
         assertEquals(before, found.take());
         onLoop(() -> link.useLoggedAddress(now));
-        onLoop(
-                () ->
-                        assertEquals(
-                                before,
-                                link.connectedAddress().orElseThrow(),
-                                "it may move later"));
+        onLoop(() ->
+                assertEquals(before, link.connectedAddress().orElseThrow(), "it may move later"));
         onLoop(() -> link.moveTo(now));
         assertEquals(now, found.take());
     }
@@ -191,22 +187,20 @@ final class MovedPeerTest {
         onLoop(() -> link.moveTo(wrong));
         onLoop(link::open);
         assertEquals(before, found.take());
-        onLoop(
-                () -> {
-                    link.moveTo(wrong);
-                    assertEquals(Optional.of(before), link.connectedAddress());
-                });
+        onLoop(() -> {
+            link.moveTo(wrong);
+            assertEquals(Optional.of(before), link.connectedAddress());
+        });
     }
 
     @Test
     void anAddressThatCutsAnAttemptShortIsTriedNext() throws Exception {
         Address now = node(ITS_DISK);
         places.loggedAt(node(8));
-        onLoop(
-                () -> {
-                    link.open();
-                    link.moveTo(now);
-                    assertEquals(now, places.next());
-                });
+        onLoop(() -> {
+            link.open();
+            link.moveTo(now);
+            assertEquals(now, places.next());
+        });
     }
 }

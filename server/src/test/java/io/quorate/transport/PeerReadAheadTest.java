@@ -33,11 +33,10 @@ final class PeerReadAheadTest {
             var _ =
                     HealthGrpc.newBlockingStub(server.dial())
                             .check(HealthCheckRequest.getDefaultInstance());
-            loop.run(
-                    () ->
-                            assertEquals(
-                                    List.of(NETTYS_BUFFERS, PeerReadAhead.BUFFERS_MAX),
-                                    buffersAPass(connections.open())));
+            loop.run(() ->
+                    assertEquals(
+                            List.of(NETTYS_BUFFERS, PeerReadAhead.BUFFERS_MAX),
+                            buffersAPass(connections.open())));
         }
     }
 

@@ -100,11 +100,10 @@ final class RefusedUploadCancellerTest {
                             .build());
             call.halfClose();
             StreamObserver<PipelineResponse> responses = begun.get();
-            loop.run(
-                    () -> {
-                        responses.onNext(PipelineResponse.getDefaultInstance());
-                        responses.onError(Status.ABORTED.asException());
-                    });
+            loop.run(() -> {
+                responses.onNext(PipelineResponse.getDefaultInstance());
+                responses.onError(Status.ABORTED.asException());
+            });
             while (openStreams(loop) > 0) Thread.onSpinWait();
             // The client has read the reset when a later call on its connection has ended.
             assertRefused(channel, PutRequest.getDefaultInstance());
@@ -152,12 +151,11 @@ final class RefusedUploadCancellerTest {
 
     private int openStreams(TestEventLoop loop) {
         var count = new AtomicInteger();
-        loop.run(
-                () -> {
-                    var pipeline = connections.open().getFirst().pipeline();
-                    var http = pipeline.get(Http2ConnectionHandler.class);
-                    count.set(http.connection().numActiveStreams());
-                });
+        loop.run(() -> {
+            var pipeline = connections.open().getFirst().pipeline();
+            var http = pipeline.get(Http2ConnectionHandler.class);
+            count.set(http.connection().numActiveStreams());
+        });
         return count.get();
     }
 }

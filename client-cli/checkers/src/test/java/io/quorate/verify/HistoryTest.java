@@ -101,11 +101,10 @@ class HistoryTest {
     /** For each operation, how many precede it. */
     private static List<Long> sameOrder(History history) {
         return history.operations().stream()
-                .map(
-                        operation ->
-                                history.operations().stream()
-                                        .filter(other -> other.precedes(operation))
-                                        .count())
+                .map(operation ->
+                        history.operations().stream()
+                                .filter(other -> other.precedes(operation))
+                                .count())
                 .toList();
     }
 

@@ -96,10 +96,9 @@ final class CacheFeed {
 
     /** Runs a step of a cache lease renewal on the event loop, unless a later renewal has begun. */
     private void ifLatest(long number, Runnable step) {
-        client.execute(
-                () -> {
-                    if (number == lastRenewal) step.run();
-                });
+        client.execute(() -> {
+            if (number == lastRenewal) step.run();
+        });
     }
 
     /** Schedules the next freshness check, superseding any that is scheduled or in flight. */

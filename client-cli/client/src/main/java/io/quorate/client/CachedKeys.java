@@ -74,35 +74,32 @@ final class CachedKeys {
     }
 
     void clear() {
-        change(
-                () -> {
-                    lease = Optional.empty();
-                    keys.clear();
-                    bytes = 0;
-                });
+        change(() -> {
+            lease = Optional.empty();
+            keys.clear();
+            bytes = 0;
+        });
     }
 
     /** Adds a page of a linearizable read. After the last page, the cache serves reads. */
     void load(RangePage page, CacheLease.Moment sent) {
-        change(
-                () -> {
-                    page.kvs().forEach(this::put);
-                    if (!page.last()) return;
-                    header = at(page.header(), page.header().node(), page.header().revision());
-                    lease = Optional.of(new CacheLease(bound.toNanos(), sent, header.revision()));
-                });
+        change(() -> {
+            page.kvs().forEach(this::put);
+            if (!page.last()) return;
+            header = at(page.header(), page.header().node(), page.header().revision());
+            lease = Optional.of(new CacheLease(bound.toNanos(), sent, header.revision()));
+        });
     }
 
     void apply(WatchUpdate update) {
-        change(
-                () -> {
-                    for (KeyChange change : update.changes()) {
-                        if (change instanceof KeyChange.Put put) put(put.kv());
-                        else bytes = bytes - bytes(keys.remove(change.key()));
-                    }
-                    header = at(header, update.node(), update.revision());
-                    lease.ifPresent(its -> its.reach(update.revision()));
-                });
+        change(() -> {
+            for (KeyChange change : update.changes()) {
+                if (change instanceof KeyChange.Put put) put(put.kv());
+                else bytes = bytes - bytes(keys.remove(change.key()));
+            }
+            header = at(header, update.node(), update.revision());
+            lease.ifPresent(its -> its.reach(update.revision()));
+        });
     }
 
     private Header at(Header origin, String node, long revision) {

@@ -62,11 +62,10 @@ final class KeyContextCache {
 
     private synchronized void markIncomplete(BiPredicate<Place, Known> which) {
         uncachedAt = ++clock;
-        contexts.replaceAll(
-                (place, known) ->
-                        which.test(place, known)
-                                ? new Known(known.ring(), known.context(), false, clock)
-                                : known);
+        contexts.replaceAll((place, known) ->
+                which.test(place, known)
+                        ? new Known(known.ring(), known.context(), false, clock)
+                        : known);
     }
 
     /**

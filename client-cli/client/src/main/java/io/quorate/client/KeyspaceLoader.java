@@ -193,12 +193,8 @@ public final class KeyspaceLoader {
      */
     public void apply(List<Event> events) {
         var batch =
-                new Batch<LoadRequest.Event>(
-                        some ->
-                                request()
-                                        .setEvents(
-                                                LoadRequest.Events.newBuilder()
-                                                        .addAllEvents(some)));
+                new Batch<LoadRequest.Event>(some ->
+                        request().setEvents(LoadRequest.Events.newBuilder().addAllEvents(some)));
         for (Event event : events)
             batch.add(
                     LoadRequest.Event.newBuilder()
@@ -211,25 +207,19 @@ public final class KeyspaceLoader {
     /** Stores leases by id, with their granted times. None expires before {@link #finish}. */
     public void leases(Map<Long, Duration> granted) {
         List<SavedLease> all = new ArrayList<>();
-        granted.forEach(
-                (id, ttl) ->
-                        all.add(
-                                SavedLease.newBuilder()
-                                        .setId(id)
-                                        .setTtlMs(ttl.toMillis())
-                                        .build()));
+        granted.forEach((id, ttl) ->
+                all.add(SavedLease.newBuilder().setId(id).setTtlMs(ttl.toMillis()).build()));
         store(all, "");
     }
 
     private void store(List<SavedLease> leases, String defaultUser) {
         var batch =
-                new Batch<SavedLease>(
-                        some ->
-                                request()
-                                        .setLeases(
-                                                LoadRequest.Leases.newBuilder()
-                                                        .addAllLeases(some)
-                                                        .setDefaultUser(defaultUser)));
+                new Batch<SavedLease>(some ->
+                        request()
+                                .setLeases(
+                                        LoadRequest.Leases.newBuilder()
+                                                .addAllLeases(some)
+                                                .setDefaultUser(defaultUser)));
         leases.forEach(batch::add);
         batch.flush();
         leases.forEach(lease -> loaded.add(lease.getId()));

@@ -370,13 +370,12 @@ public final class Keyspaces {
         if (keyspace.getPartitionsCount() == 0) return Optional.empty();
         List<Partitions.Partition> all =
                 keyspace.getPartitionsList().stream()
-                        .map(
-                                its ->
-                                        new Partitions.Partition(
-                                                its.getGroup(),
-                                                its.getKeys(),
-                                                its.getBytes(),
-                                                its.getRevision()))
+                        .map(its ->
+                                new Partitions.Partition(
+                                        its.getGroup(),
+                                        its.getKeys(),
+                                        its.getBytes(),
+                                        its.getRevision()))
                         .toList();
         return Optional.of(new Partitions(keyspace.getPartitioning().getDepth(), all));
     }

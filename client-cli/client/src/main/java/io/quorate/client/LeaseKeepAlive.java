@@ -70,13 +70,12 @@ final class LeaseKeepAlive {
                 .start()
                 .thenApply(granted -> client.inGroup(granted.header().group()))
                 .thenCompose(there -> new LeaseKeepAlive(there, id, ttl).begun(sentNanos))
-                .exceptionallyCompose(
-                        failure -> {
-                            KvException why = reason(failure);
-                            return why.reason() == Reason.LEASE_EXISTS && draws > 1
-                                    ? granted(client, ttl, random, draws - 1)
-                                    : CompletableFuture.failedFuture(why);
-                        });
+                .exceptionallyCompose(failure -> {
+                    KvException why = reason(failure);
+                    return why.reason() == Reason.LEASE_EXISTS && draws > 1
+                            ? granted(client, ttl, random, draws - 1)
+                            : CompletableFuture.failedFuture(why);
+                });
     }
 
     /** Starts the keep-alive. Renews at once if the grant took a third of the TTL or more. */
@@ -208,11 +207,10 @@ final class LeaseKeepAlive {
         var request = RevokeLeaseRequest.newBuilder().setLease(id).build();
         return client.calls
                 .background(LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
-                .handle(
-                        (revoked, failure) -> {
-                            client.heldLeases.remove(this);
-                            if (failure == null || isGone(reason(failure))) return null;
-                            throw new CompletionException(reason(failure));
-                        });
+                .handle((revoked, failure) -> {
+                    client.heldLeases.remove(this);
+                    if (failure == null || isGone(reason(failure))) return null;
+                    throw new CompletionException(reason(failure));
+                });
     }
 }

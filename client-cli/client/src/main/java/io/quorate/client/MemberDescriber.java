@@ -33,11 +33,10 @@ record MemberDescriber(CallFactory calls, String address) {
                 calls.core().settings.login().filter(login -> login.user().isPresent());
         if (password.isEmpty()) return ask(Optional.empty());
         return signIn(password.get())
-                .exceptionallyCompose(
-                        failure ->
-                                mayHaveNoUsers(failure)
-                                        ? CompletableFuture.completedFuture(AddressRequest.NO_TOKEN)
-                                        : CompletableFuture.failedFuture(failure))
+                .exceptionallyCompose(failure ->
+                        mayHaveNoUsers(failure)
+                                ? CompletableFuture.completedFuture(AddressRequest.NO_TOKEN)
+                                : CompletableFuture.failedFuture(failure))
                 .thenCompose(token -> ask(Optional.of(token)));
     }
 
@@ -81,11 +80,10 @@ record MemberDescriber(CallFactory calls, String address) {
                         request,
                         MemberDescriber::of)
                 .start()
-                .exceptionallyCompose(
-                        failure ->
-                                has(failure, Reason.UNSUPPORTED)
-                                        ? status(token)
-                                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        has(failure, Reason.UNSUPPORTED)
+                                ? status(token)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<MemberDescription> status(Optional<String> token) {

@@ -53,11 +53,10 @@ final class PartitionChanges {
                         .add(event.event());
         }
         events.removeIf(event -> event.revision() <= response.getThrough());
-        revisions.forEach(
-                (revision, changes) ->
-                        to.accept(
-                                new WatchUpdate(node, revision, List.copyOf(changes)),
-                                () -> at(latest, group, revision)));
+        revisions.forEach((revision, changes) ->
+                to.accept(
+                        new WatchUpdate(node, revision, List.copyOf(changes)),
+                        () -> at(latest, group, revision)));
         to.accept(new WatchUpdate(node, response.getThrough(), List.of()), () -> Token.of(latest));
     }
 

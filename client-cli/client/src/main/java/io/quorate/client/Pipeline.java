@@ -155,11 +155,10 @@ public final class Pipeline implements AutoCloseable {
     @Override
     public void close() {
         if (!core.isClosed() && !core.loop.isOnLoop()) flush();
-        core.loop.execute(
-                () -> {
-                    pipes.close();
-                    core.pipelines.remove(pipes);
-                });
+        core.loop.execute(() -> {
+            pipes.close();
+            core.pipelines.remove(pipes);
+        });
         var unobserved = failures.stream().filter(each -> !each.isObserved()).findFirst();
         failures.clear();
         unobserved.ifPresent(CallFutures::result);

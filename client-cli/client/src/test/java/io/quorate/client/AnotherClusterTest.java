@@ -48,21 +48,17 @@ final class AnotherClusterTest extends ClientCases {
                                 client -> client.txn(Txn.putAll(Map.of(KEY, VALUE)))),
                         new Write("a lease", client -> client.leases().grant(Duration.ofHours(1))),
                         new Write("a pipeline", AnotherClusterTest::pipelined))
-                .map(
-                        each ->
-                                DynamicTest.dynamicTest(
-                                        each.name(), () -> assertRefused(each.write())));
+                .map(each ->
+                        DynamicTest.dynamicTest(each.name(), () -> assertRefused(each.write())));
     }
 
     private void assertRefused(Consumer<KvClient> write) {
         // On a busy machine, the time may be over before the other cluster has answered.
-        await(
-                () -> {
-                    KvClient client = client(TIMEOUT, List.of(cluster.member(1).address()));
-                    var failed = assertThrows(KvException.class, () -> write.accept(client));
-                    return failed instanceof NotDoneException
-                            && failed.facts().contains("WRONG_CLUSTER");
-                });
+        await(() -> {
+            KvClient client = client(TIMEOUT, List.of(cluster.member(1).address()));
+            var failed = assertThrows(KvException.class, () -> write.accept(client));
+            return failed instanceof NotDoneException && failed.facts().contains("WRONG_CLUSTER");
+        });
         assertEquals(0, other.member(1).requests(), "nothing of it was read there");
         assertEquals(0, other.keyCount());
     }

@@ -132,12 +132,11 @@ final class CallbacksTest extends ClientCases {
                 cluster.member(1).script(new Behaviour.ServeAndStaySilent());
                 both.add(
                         client.getAsync(KEY)
-                                .handle(
-                                        (found, why) -> {
-                                            release.countDown();
-                                            await(release);
-                                            return null;
-                                        }));
+                                .handle((found, why) -> {
+                                    release.countDown();
+                                    await(release);
+                                    return null;
+                                }));
             }
             while (cluster.member(1).requests() < 2 * round) Thread.onSpinWait();
             client.close();
@@ -224,12 +223,10 @@ final class CallbacksTest extends ClientCases {
     void waitingOnTheEventLoopIsRefusedAndDoesNotHangIt() throws Exception {
         KvClient client = client();
         var seen = new LinkedBlockingQueue<Throwable>();
-        client.execute(
-                () ->
-                        seen.add(
-                                assertThrows(
-                                        IllegalStateException.class,
-                                        () -> client.getAsync(KEY).join())));
+        client.execute(() ->
+                seen.add(
+                        assertThrows(
+                                IllegalStateException.class, () -> client.getAsync(KEY).join())));
         assertTrue(seen.poll(20, TimeUnit.SECONDS).getMessage().contains("event loop"));
         client.put(KEY, VALUE);
     }

@@ -149,10 +149,9 @@ final class FlowSubscriptionTest {
     void aSubscriberThatThrowsHasCancelled() {
         news();
         var broken =
-                subscribed(
-                        item -> {
-                            throw new IllegalStateException("on purpose");
-                        });
+                subscribed(item -> {
+                    throw new IllegalStateException("on purpose");
+                });
         broken.request(5);
         broken.arrived("a");
         broken.arrived("b");

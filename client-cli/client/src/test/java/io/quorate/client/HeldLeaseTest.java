@@ -77,13 +77,12 @@ final class HeldLeaseTest extends ClientCases {
     void closingALeaseTakesNoLongerThanTheClientsTimeout() {
         KvClient client = client(Duration.ofMillis(200), cluster.addresses());
         var held = new ArrayList<HeldLease>();
-        await(
-                () ->
-                        client.leases()
-                                .holdAsync(Duration.ofDays(1))
-                                .thenApply(held::add)
-                                .exceptionally(late -> false)
-                                .join());
+        await(() ->
+                client.leases()
+                        .holdAsync(Duration.ofDays(1))
+                        .thenApply(held::add)
+                        .exceptionally(late -> false)
+                        .join());
         HeldLease lease = held.getFirst();
         cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         lease.close();

@@ -110,11 +110,10 @@ final class InterceptorsTest extends ClientCases {
         for (ClientInterceptor broken : List.of(new Throwing(), new ThrowingLater())) {
             KvClient client = client(Duration.ofMillis(300), broken);
             // On a slow machine, a call can time out before it has reached the interceptor.
-            await(
-                    () ->
-                            assertThrows(KvException.class, () -> client.put(KEY, VALUE))
-                                    .facts()
-                                    .contains("on purpose"));
+            await(() ->
+                    assertThrows(KvException.class, () -> client.put(KEY, VALUE))
+                            .facts()
+                            .contains("on purpose"));
             assertThrows(NotDoneException.class, () -> client.get(KEY));
             var gets = Collections.nCopies(100, KEY).stream().map(client::getAsync).toList();
             for (var get : gets) assertThrows(Exception.class, get::join);

@@ -114,15 +114,14 @@ final class KvClientLimitsTest extends ClientCases {
         var seen = new CompletableFuture<String>();
         Thread writer =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    var failed =
-                                            assertThrows(
-                                                    OutcomeUnknownException.class,
-                                                    () -> client.put(KEY, VALUE));
-                                    boolean flag = Thread.currentThread().isInterrupted();
-                                    seen.complete(failed.reason() + " " + flag);
-                                });
+                        .start(() -> {
+                            var failed =
+                                    assertThrows(
+                                            OutcomeUnknownException.class,
+                                            () -> client.put(KEY, VALUE));
+                            boolean flag = Thread.currentThread().isInterrupted();
+                            seen.complete(failed.reason() + " " + flag);
+                        });
         while (cluster.member(1).requests() < 1) Thread.onSpinWait();
         writer.interrupt();
         writer.join();
@@ -172,13 +171,12 @@ final class KvClientLimitsTest extends ClientCases {
     void aBlockingWriteOnTheEventLoopIsNotDone() {
         KvClient client = client();
         var refused = new CompletableFuture<Void>();
-        client.execute(
-                () -> {
-                    assertThrows(IllegalStateException.class, () -> client.put(KEY, VALUE));
-                    Session session = client.session();
-                    assertThrows(IllegalStateException.class, () -> session.put(KEY, VALUE));
-                    refused.complete(null);
-                });
+        client.execute(() -> {
+            assertThrows(IllegalStateException.class, () -> client.put(KEY, VALUE));
+            Session session = client.session();
+            assertThrows(IllegalStateException.class, () -> session.put(KEY, VALUE));
+            refused.complete(null);
+        });
         refused.join();
         assertEquals(Optional.empty(), client.get(KEY).kv());
     }

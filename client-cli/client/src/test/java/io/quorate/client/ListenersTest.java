@@ -65,10 +65,9 @@ final class ListenersTest extends ClientCases {
         var thrown = new IllegalStateException("on purpose");
         client.watch(
                 ALL,
-                noting(
-                        update -> {
-                            if (update.revision() == 3) throw thrown;
-                        }));
+                noting(update -> {
+                    if (update.revision() == 3) throw thrown;
+                }));
         for (int i = 0; i < 10; i++) client.put(KEY, VALUE);
         assertEquals(1L, next());
         assertEquals(2L, next());
@@ -119,11 +118,10 @@ final class ListenersTest extends ClientCases {
         WatchSubscription subscription =
                 client.watch(
                         ALL,
-                        noting(
-                                update -> {
-                                    isCalled.countDown();
-                                    await(release);
-                                }));
+                        noting(update -> {
+                            isCalled.countDown();
+                            await(release);
+                        }));
         await(() -> cluster.watchCount() == 1);
         // This watch shares the connection, and the member serves it after the other.
         try (Watch later = client.watch(WatchQuery.key(KEY))) {

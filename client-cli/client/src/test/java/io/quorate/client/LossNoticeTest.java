@@ -61,11 +61,10 @@ final class LossNoticeTest extends ClientCases {
         var steps = new AtomicInteger();
         var stepsBeforeNotice = lock.lost().thenApply(why -> steps.get());
         for (int i = 0; i < stages; i++) {
-            client.core.loop.callbacks.execute(
-                    () -> {
-                        if (!stepsBeforeNotice.isDone()) LockSupport.parkNanos(1_000_000);
-                        steps.incrementAndGet();
-                    });
+            client.core.loop.callbacks.execute(() -> {
+                if (!stepsBeforeNotice.isDone()) LockSupport.parkNanos(1_000_000);
+                steps.incrementAndGet();
+            });
         }
 
         client.delete(lock.fence().key());
@@ -110,11 +109,10 @@ final class LossNoticeTest extends ClientCases {
     void anExecutorThatBlocksItsCallerHoldsUpNoRenewal() {
         var isBlocked = new CompletableFuture<Void>();
         KvClient client =
-                clientWith(
-                        task -> {
-                            isBlocked.complete(null);
-                            end.join();
-                        });
+                clientWith(task -> {
+                    isBlocked.complete(null);
+                    end.join();
+                });
         LeaseKeepAlive lease =
                 client.await(() -> LeaseKeepAlive.granted(client, Duration.ofDays(1)));
         var _ = whileLoopIsHeld(client, () -> client.getAsync(KEY));

@@ -84,11 +84,10 @@ final class ObservationTest extends ClientCases {
     void aSlowListenerReceivesOnlyTheLatest() throws InterruptedException {
         var release = new CountDownLatch(1);
         put(FIRST, "0");
-        observe(
-                value -> {
-                    heard.add(value);
-                    await(release);
-                });
+        observe(value -> {
+            heard.add(value);
+            await(release);
+        });
         assertEquals("0", heard.take());
         while (cluster.watchCount() == 0) Thread.onSpinWait();
         cluster.sendLeadersBy(responses::add);
@@ -172,11 +171,10 @@ final class ObservationTest extends ClientCases {
         var release = new CountDownLatch(1);
         put(FIRST, "one");
         Observation observation =
-                observe(
-                        value -> {
-                            heard.add(value);
-                            await(release);
-                        });
+                observe(value -> {
+                    heard.add(value);
+                    await(release);
+                });
         assertEquals("one", heard.take());
         cluster.sendLeadersBy(responses::add);
         put(FIRST, "two");

@@ -71,13 +71,12 @@ final class PacingTest extends ClientCases {
                     () ->
                             troubled.of("Status").stream()
                                     .anyMatch(its -> its.address().equals(dead));
-            poll(
-                    () -> {
-                        first.put(KEY, VALUE);
-                        second.put(KEY, VALUE);
-                        assertTrue(!isProbed.getAsBoolean() || millis() >= 4_900);
-                        return isProbed.getAsBoolean() && !calm.of("Status").isEmpty();
-                    });
+            poll(() -> {
+                first.put(KEY, VALUE);
+                second.put(KEY, VALUE);
+                assertTrue(!isProbed.getAsBoolean() || millis() >= 4_900);
+                return isProbed.getAsBoolean() && !calm.of("Status").isEmpty();
+            });
         }
         assertTrue(millisUntil(calm.of("Status").getFirst().nanos()) >= 9_900);
     }
@@ -105,15 +104,11 @@ final class PacingTest extends ClientCases {
         cluster.depose();
         try (var balancer = cluster.hideBehindBalancer()) {
             var _ = client(Duration.ofMinutes(1), List.of(balancer.address())).putAsync(KEY, VALUE);
-            poll(
-                    () -> {
-                        int connections =
-                                cluster.members().stream().mapToInt(FakeMember::accepted).sum();
-                        assertTrue(
-                                connections <= 1 + 4 + millis() / 1_000,
-                                connections + " connections");
-                        return connections >= 6;
-                    });
+            poll(() -> {
+                int connections = cluster.members().stream().mapToInt(FakeMember::accepted).sum();
+                assertTrue(connections <= 1 + 4 + millis() / 1_000, connections + " connections");
+                return connections >= 6;
+            });
         }
     }
 
@@ -141,11 +136,10 @@ final class PacingTest extends ClientCases {
                                         cluster.member(1)
                                                 .address()
                                                 .replace("127.0.0.1", "members.test")))
-                        .hostNames(
-                                _ -> {
-                                    lookups.incrementAndGet();
-                                    return List.of(InetAddress.getLoopbackAddress());
-                                });
+                        .hostNames(_ -> {
+                            lookups.incrementAndGet();
+                            return List.of(InetAddress.getLoopbackAddress());
+                        });
         try (KvClient client = builder.build()) {
             var put = withTimeout(client, Duration.ofMinutes(1)).putAsync(KEY, VALUE);
             poll(() -> lookups.get() >= 4);

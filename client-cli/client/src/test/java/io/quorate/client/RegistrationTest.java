@@ -42,12 +42,11 @@ final class RegistrationTest extends ClientCases {
         KvClient client = client();
         List<KvClient> requests = Stream.generate(client::exactlyOnce).limit(100).toList();
         var puts = new CompletableFuture<List<CompletableFuture<PutResult>>>();
-        client.execute(
-                () ->
-                        puts.complete(
-                                requests.stream()
-                                        .map(once -> once.inGroup(2).putAsync(KEY, VALUE))
-                                        .toList()));
+        client.execute(() ->
+                puts.complete(
+                        requests.stream()
+                                .map(once -> once.inGroup(2).putAsync(KEY, VALUE))
+                                .toList()));
         puts.join().forEach(CompletableFuture::join);
         assertEquals(2 * PLACES_MAX, cluster.registered());
     }

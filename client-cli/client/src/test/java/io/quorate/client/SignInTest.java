@@ -340,13 +340,12 @@ final class SignInTest extends ClientCases {
         List<CompletableFuture<PutResult>> puts = new ArrayList<>();
         Set<String> used = new HashSet<>();
         try (Pipeline pipeline = alice().pipeline()) {
-            await(
-                    () -> {
-                        for (int i = 0; i < 20; i++) puts.add(pipeline.put(KEY, VALUE));
-                        puts.get(puts.size() - 20).join();
-                        used.add(users.lastSecret);
-                        return used.size() > 3;
-                    });
+            await(() -> {
+                for (int i = 0; i < 20; i++) puts.add(pipeline.put(KEY, VALUE));
+                puts.get(puts.size() - 20).join();
+                used.add(users.lastSecret);
+                return used.size() > 3;
+            });
         }
         assertEquals(
                 LongStream.rangeClosed(1, puts.size()).boxed().toList(),
@@ -464,11 +463,10 @@ final class SignInTest extends ClientCases {
         KvClient client = open(builder(Credentials.apiKey(API_KEY)).hostNames(_ -> loopback));
         client.get(KEY);
         KvClient hasty = withTimeout(client, Duration.ofMillis(100));
-        await(
-                () ->
-                        assertThrows(KvException.class, () -> hasty.put(KEY, VALUE))
-                                .facts()
-                                .contains(PlainTextGuard.RULE));
+        await(() ->
+                assertThrows(KvException.class, () -> hasty.put(KEY, VALUE))
+                        .facts()
+                        .contains(PlainTextGuard.RULE));
         assertEquals(0, leader.accepted());
     }
 

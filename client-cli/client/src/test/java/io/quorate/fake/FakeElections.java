@@ -24,11 +24,10 @@ final class FakeElections extends ElectionsGrpc.ElectionsImplBase {
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         LeaderResponse response = response(request);
-        cluster.leaderResponses.execute(
-                () -> {
-                    observer.onNext(response);
-                    observer.onCompleted();
-                });
+        cluster.leaderResponses.execute(() -> {
+            observer.onNext(response);
+            observer.onCompleted();
+        });
     }
 
     private LeaderResponse response(LeaderRequest request) {

@@ -89,10 +89,8 @@ final class ImportedSources {
 
     private Stream<PropertySource<?>> leaves() {
         return sources.stream()
-                .filter(
-                        each ->
-                                !ConfigurationPropertySources.isAttachedConfigurationPropertySource(
-                                        each))
+                .filter(each ->
+                        !ConfigurationPropertySources.isAttachedConfigurationPropertySource(each))
                 .flatMap(ImportedSources::leavesOf);
     }
 

@@ -70,11 +70,10 @@ final class PrefixWatcher implements SmartLifecycle {
 
     @Override
     public synchronized void stop() {
-        current.ifPresent(
-                run -> {
-                    run.stopped().countDown();
-                    run.client().close();
-                });
+        current.ifPresent(run -> {
+            run.stopped().countDown();
+            run.client().close();
+        });
         current = Optional.empty();
     }
 

@@ -227,11 +227,10 @@ final class ImportedPrefixTest {
         put("colour", "red");
         try (var shop =
                 Shop.builder()
-                        .initializers(
-                                (GenericApplicationContext context) ->
-                                        context.registerBean(
-                                                QuorateConnectionDetails.class,
-                                                () -> cluster::clientBuilder))
+                        .initializers((GenericApplicationContext context) ->
+                                context.registerBean(
+                                        QuorateConnectionDetails.class,
+                                        () -> cluster::clientBuilder))
                         .run("--" + OPTIONAL)) {
             assertEquals(Set.of("colour"), Shop.nextChange(shop));
         }

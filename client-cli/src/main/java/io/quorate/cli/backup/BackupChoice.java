@@ -80,12 +80,11 @@ final class BackupChoice {
         for (Entry backup : backups) {
             String whose =
                     backup.manifest()
-                            .map(
-                                    manifest ->
-                                            "history "
-                                                    + manifest.history()
-                                                    + " of cluster "
-                                                    + manifest.cluster())
+                            .map(manifest ->
+                                    "history "
+                                            + manifest.history()
+                                            + " of cluster "
+                                            + manifest.cluster())
                             .orElse("history " + backup.history());
             String revision =
                     backup.manifest()

@@ -59,11 +59,10 @@ final class BackupListCommand extends KvctlCommand {
     private static Json listed(Json json, Entry backup) {
         fields(json, backup);
         backup.manifest()
-                .ifPresent(
-                        manifest ->
-                                json.field("sequence", manifest.sequence())
-                                        .field("cluster_id", manifest.cluster())
-                                        .field("revision", manifest.revision()));
+                .ifPresent(manifest ->
+                        json.field("sequence", manifest.sequence())
+                                .field("cluster_id", manifest.cluster())
+                                .field("revision", manifest.revision()));
         return json;
     }
 

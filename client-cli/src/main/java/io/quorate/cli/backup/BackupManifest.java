@@ -125,11 +125,9 @@ record BackupManifest(
     boolean isAheadOf(SortedMap<Integer, Long> other) {
         return revision > other.get(Groups.FIRST)
                 || revisions.entrySet().stream()
-                        .anyMatch(
-                                entry ->
-                                        entry.getValue()
-                                                > other.getOrDefault(
-                                                        entry.getKey(), Long.MAX_VALUE));
+                        .anyMatch(entry ->
+                                entry.getValue()
+                                        > other.getOrDefault(entry.getKey(), Long.MAX_VALUE));
     }
 
     /**

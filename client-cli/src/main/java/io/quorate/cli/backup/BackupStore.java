@@ -141,13 +141,11 @@ final class BackupStore implements AutoCloseable {
         }
         manifests.keySet().retainAll(times.keySet());
         List<Entry> entries = new ArrayList<>();
-        times.forEach(
-                (name, time) -> {
-                    boolean isComplete =
-                            files.containsKey(name) && files.containsKey(name + CHECKSUM);
-                    long bytes = files.getOrDefault(name, 0L);
-                    entries.add(new Entry(name, time, bytes, manifestOf(name), isComplete));
-                });
+        times.forEach((name, time) -> {
+            boolean isComplete = files.containsKey(name) && files.containsKey(name + CHECKSUM);
+            long bytes = files.getOrDefault(name, 0L);
+            entries.add(new Entry(name, time, bytes, manifestOf(name), isComplete));
+        });
         entries.sort(OLDEST_FIRST);
         return entries;
     }

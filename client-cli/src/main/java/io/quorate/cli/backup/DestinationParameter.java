@@ -63,10 +63,9 @@ final class DestinationParameter {
             throws IOException {
         Thread worker = Thread.startVirtualThread(task);
         Thread watcher =
-                Thread.startVirtualThread(
-                        () -> {
-                            if (interruption.await(FOREVER)) worker.interrupt();
-                        });
+                Thread.startVirtualThread(() -> {
+                    if (interruption.await(FOREVER)) worker.interrupt();
+                });
         try {
             return task.get();
         } catch (ExecutionException ended) {

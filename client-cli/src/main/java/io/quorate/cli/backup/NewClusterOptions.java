@@ -149,13 +149,12 @@ final class NewClusterOptions {
                         .findFirst()
                         .orElse("");
         List<Member> members = new ArrayList<>();
-        addresses.forEach(
-                (id, peer) -> {
-                    Optional<Member> old = Optional.ofNullable(savedById.get(id));
-                    String zone = old.map(Member::zone).orElse("");
-                    String site = old.map(Member::site).orElse(primarySite);
-                    members.add(new Member(id, peer, learners.contains(id), zone, site));
-                });
+        addresses.forEach((id, peer) -> {
+            Optional<Member> old = Optional.ofNullable(savedById.get(id));
+            String zone = old.map(Member::zone).orElse("");
+            String site = old.map(Member::site).orElse(primarySite);
+            members.add(new Member(id, peer, learners.contains(id), zone, site));
+        });
         return members;
     }
 

@@ -91,10 +91,8 @@ final class RestorePlan {
         flags.addAll(List.of("--client-listen", listener(member, CLIENT_PORT).toString()));
         flags.addAll(List.of("--http-listen", listener(member, HTTP_PORT).toString()));
         tlsDirectory()
-                .ifPresent(
-                        directory ->
-                                flags.addAll(
-                                        List.of("--tls-dir", ownDirectory(directory, member))));
+                .ifPresent(directory ->
+                        flags.addAll(List.of("--tls-dir", ownDirectory(directory, member))));
         return flags;
     }
 
@@ -130,13 +128,10 @@ final class RestorePlan {
                 members.stream().filter(other -> shareMachine(other, member)).toList();
         int port =
                 IntStream.iterate(firstPort, candidate -> candidate + 1)
-                        .filter(
-                                candidate ->
-                                        neighbours.stream()
-                                                .noneMatch(
-                                                        neighbour ->
-                                                                neighbour.peer().port()
-                                                                        == candidate))
+                        .filter(candidate ->
+                                neighbours.stream()
+                                        .noneMatch(
+                                                neighbour -> neighbour.peer().port() == candidate))
                         .skip(neighbours.indexOf(member))
                         .findFirst()
                         .orElseThrow();

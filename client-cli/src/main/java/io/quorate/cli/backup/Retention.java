@@ -101,10 +101,8 @@ final class Retention {
         List<History> since = lineage.subList(at + 1, lineage.size());
         long last =
                 entries.stream()
-                        .filter(
-                                backup ->
-                                        backup.isComplete()
-                                                && backup.history().equals(entry.history()))
+                        .filter(backup ->
+                                backup.isComplete() && backup.history().equals(entry.history()))
                         .mapToLong(Entry::sequence)
                         .max()
                         .orElse(0);

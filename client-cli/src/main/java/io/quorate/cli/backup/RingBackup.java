@@ -66,10 +66,8 @@ final class RingBackup {
         List<MemberSnapshots> candidates = new ArrayList<>();
         members.stream()
                 .sorted(bestFirst)
-                .forEach(
-                        member ->
-                                candidates.add(
-                                        member.through(group).snapshotsOf(member.address())));
+                .forEach(member ->
+                        candidates.add(member.through(group).snapshotsOf(member.address())));
         Optional<KvException> firstFailure = Optional.empty();
         while (true) {
             Optional<MemberSnapshots> complete =

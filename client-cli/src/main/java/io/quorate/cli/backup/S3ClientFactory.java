@@ -76,11 +76,10 @@ final class S3ClientFactory {
         S3ClientBuilder builder =
                 S3Client.builder()
                         .httpClient(http)
-                        .overrideConfiguration(
-                                configuration ->
-                                        configuration
-                                                .apiCallAttemptTimeout(REQUEST_TIME_MAX)
-                                                .addExecutionInterceptor(new ProxyNamer()))
+                        .overrideConfiguration(configuration ->
+                                configuration
+                                        .apiCallAttemptTimeout(REQUEST_TIME_MAX)
+                                        .addExecutionInterceptor(new ProxyNamer()))
                         .serviceConfiguration(
                                 configuration -> configuration.chunkedEncodingEnabled(false))
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -207,10 +206,9 @@ final class S3ClientFactory {
         if (file.isEmpty()) return Optional.empty();
         String role =
                 first("AWS_ROLE_ARN")
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN"));
         Supplier<AssumeRoleWithWebIdentityRequest> request =
                 () ->
                         AssumeRoleWithWebIdentityRequest.builder()
@@ -221,9 +219,8 @@ final class S3ClientFactory {
         var sts =
                 StsClient.builder()
                         .httpClient(http)
-                        .overrideConfiguration(
-                                configuration ->
-                                        configuration.addExecutionInterceptor(new ProxyNamer()))
+                        .overrideConfiguration(configuration ->
+                                configuration.addExecutionInterceptor(new ProxyNamer()))
                         .credentialsProvider(AnonymousCredentialsProvider.create());
         locate(sts, "STS");
         StsClient client = sts.build();

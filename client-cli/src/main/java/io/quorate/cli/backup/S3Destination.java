@@ -102,12 +102,11 @@ final class S3Destination implements Destination {
                 String tag = s3.uploadPart(part.partNumber(number).build(), body).eTag();
                 parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
             }
-            s3.completeMultipartUpload(
-                    request ->
-                            request.bucket(bucket)
-                                    .key(key)
-                                    .uploadId(id)
-                                    .multipartUpload(all -> all.parts(parts)));
+            s3.completeMultipartUpload(request ->
+                    request.bucket(bucket)
+                            .key(key)
+                            .uploadId(id)
+                            .multipartUpload(all -> all.parts(parts)));
         } catch (SdkException | UncheckedIOException failed) {
             // Clear the interrupt flag, or the SDK would not send the abort request. S3 charges for
             // the parts of an upload that is never aborted.

@@ -62,11 +62,10 @@ public final class ClosedLoop {
     public BenchReport once() throws InterruptedException {
         inOrder = true;
         limit = keys;
-        target.execute(
-                () -> {
-                    begin(Phase.MEASURING);
-                    startClients();
-                });
+        target.execute(() -> {
+            begin(Phase.MEASURING);
+            startClients();
+        });
         ended.await();
         return new BenchReport(measuredNanos, latencies, errors);
     }

@@ -99,32 +99,26 @@ final class AbsentMembers {
         List<Node> silent = cluster.in(Node.State.SILENT);
         List<String> former =
                 cluster.neededFormerMembers().stream()
-                        .filter(
-                                id ->
-                                        cluster.node(id).isEmpty()
-                                                && !cluster.facts.gone().contains(id))
+                        .filter(id ->
+                                cluster.node(id).isEmpty() && !cluster.facts.gone().contains(id))
                         .toList();
         List<String> ids = Stream.concat(Node.ids(silent).stream(), former.stream()).toList();
         if (ids.isEmpty()) return Optional.empty();
         String cause =
                 Stream.concat(
                                 silent.stream()
-                                        .map(
-                                                node ->
-                                                        node.id()
-                                                                + " does not answer"
-                                                                + (node.detail().isEmpty()
-                                                                        ? "."
-                                                                        : " ("
-                                                                                + node.detail()
-                                                                                + ").")),
+                                        .map(node ->
+                                                node.id()
+                                                        + " does not answer"
+                                                        + (node.detail().isEmpty()
+                                                                ? "."
+                                                                : " (" + node.detail() + ").")),
                                 former.stream()
-                                        .map(
-                                                id ->
-                                                        id
-                                                                + " was removed and does not"
-                                                                + " answer, but a keyspace needs"
-                                                                + " its disk."))
+                                        .map(id ->
+                                                id
+                                                        + " was removed and does not"
+                                                        + " answer, but a keyspace needs"
+                                                        + " its disk."))
                         .collect(Collectors.joining(" "));
         List<String> stopped =
                 ClusterView.keyspaces(
@@ -212,10 +206,8 @@ final class AbsentMembers {
         return !up.isEmpty()
                 && up.stream()
                         .flatMap(eachNode -> eachNode.facts().getStatus().getMembersList().stream())
-                        .noneMatch(
-                                member ->
-                                        member.getId().equals(node.id())
-                                                && member.getIncarnation() != 0);
+                        .noneMatch(member ->
+                                member.getId().equals(node.id()) && member.getIncarnation() != 0);
     }
 
     private static Step declareGone(ClusterView cluster, List<String> ids, List<Step> following) {
@@ -236,11 +228,8 @@ final class AbsentMembers {
         following.forEach(step -> losses.addAll(step.losses()));
         String caution = "";
         List<Node> unmet =
-                cluster.where(
-                        node ->
-                                ids.contains(node.id())
-                                        && node.isVoter()
-                                        && isUnmet(cluster, node));
+                cluster.where(node ->
+                        ids.contains(node.id()) && node.isVoter() && isUnmet(cluster, node));
         if (following.stream().anyMatch(step -> step.kind() == Step.Kind.RESTORE_CLUSTER)) {
             caution = " No other member has the data, so that way is a restore from a backup.";
         } else if (!unmet.isEmpty()) {

@@ -67,12 +67,11 @@ final class Census {
                 best(answers.values().stream()
                                 .filter(answer -> !isRefused(answer.id()))
                                 .map(Facts.Answer::facts))
-                        .or(
-                                () ->
-                                        best(
-                                                inspected.values().stream()
-                                                        .filter(report -> !isEmpty(report))
-                                                        .map(PartialFacts::ofDirectory)))
+                        .or(() ->
+                                best(
+                                        inspected.values().stream()
+                                                .filter(report -> !isEmpty(report))
+                                                .map(PartialFacts::ofDirectory)))
                         .orElse(MemberFacts.getDefaultInstance());
     }
 
@@ -93,19 +92,18 @@ final class Census {
         SortedMap<String, Node> nodes = new TreeMap<>();
         for (Member member : reference.getStatus().getMembersList())
             nodes.put(member.getId(), classify(member));
-        answers.forEach(
-                (id, answer) -> {
-                    if (nodes.containsKey(id) || !isLeftBehind(answer)) return;
-                    Member unlisted = Member.newBuilder().setId(id).build();
-                    nodes.put(
-                            id,
-                            new Node(
-                                    unlisted,
-                                    Node.State.REMOVED,
-                                    answer.address().orElse(""),
-                                    answer.facts(),
-                                    ""));
-                });
+        answers.forEach((id, answer) -> {
+            if (nodes.containsKey(id) || !isLeftBehind(answer)) return;
+            Member unlisted = Member.newBuilder().setId(id).build();
+            nodes.put(
+                    id,
+                    new Node(
+                            unlisted,
+                            Node.State.REMOVED,
+                            answer.address().orElse(""),
+                            answer.facts(),
+                            ""));
+        });
         return nodes;
     }
 
@@ -122,12 +120,11 @@ final class Census {
         String address =
                 Optional.ofNullable(answer)
                         .flatMap(Facts.Answer::address)
-                        .or(
-                                () ->
-                                        views(id)
-                                                .map(Member::getClientAddress)
-                                                .filter(Address::isValid)
-                                                .findFirst())
+                        .or(() ->
+                                views(id)
+                                        .map(Member::getClientAddress)
+                                        .filter(Address::isValid)
+                                        .findFirst())
                         .orElse("");
         Optional<Facts.Failure> failure =
                 facts.failures().stream()
@@ -171,10 +168,9 @@ final class Census {
     private Optional<String> otherNodeAt(String address) {
         return facts.answers().stream()
                 .filter(answer -> answer.address().equals(Optional.of(address)))
-                .map(
-                        answer ->
-                                "%s of cluster %016x answers at its address"
-                                        .formatted(answer.id(), answer.clusterId()))
+                .map(answer ->
+                        "%s of cluster %016x answers at its address"
+                                .formatted(answer.id(), answer.clusterId()))
                 .findAny();
     }
 
@@ -187,10 +183,8 @@ final class Census {
 
     private boolean isConnected(String id) {
         return views(id)
-                .anyMatch(
-                        member ->
-                                member.getConnected()
-                                        && member.getLiveness() == Liveness.LIVENESS_ALIVE);
+                .anyMatch(member ->
+                        member.getConnected() && member.getLiveness() == Liveness.LIVENESS_ALIVE);
     }
 
     /**
@@ -209,11 +203,9 @@ final class Census {
         return member.getIncarnation() != 0
                 && answer.facts().getUnconfirmed()
                 && answer.facts().getStatus().getMembersList().stream()
-                        .anyMatch(
-                                eachMember ->
-                                        eachMember.getId().equals(member.getId())
-                                                && eachMember.getIncarnation()
-                                                        != member.getIncarnation());
+                        .anyMatch(eachMember ->
+                                eachMember.getId().equals(member.getId())
+                                        && eachMember.getIncarnation() != member.getIncarnation());
     }
 
     /**

@@ -89,10 +89,8 @@ final class ClusterView {
      */
     Optional<DirectoryReport> reportOn(Node node) {
         return facts.inspected().stream()
-                .filter(
-                        report ->
-                                node.is(Node.State.DAMAGED)
-                                        && PartialFacts.idOf(report).equals(node.id()))
+                .filter(report ->
+                        node.is(Node.State.DAMAGED) && PartialFacts.idOf(report).equals(node.id()))
                 .findAny();
     }
 

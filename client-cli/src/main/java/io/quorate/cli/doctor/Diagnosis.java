@@ -99,12 +99,11 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     private List<Step> firstSteps() {
         return findings.stream()
                 .filter(Finding::isFault)
-                .map(
-                        finding ->
-                                finding.steps().stream()
-                                        .filter(step -> step.kind() != Step.Kind.START_MEMBERS)
-                                        .findFirst()
-                                        .orElse(finding.steps().getFirst()))
+                .map(finding ->
+                        finding.steps().stream()
+                                .filter(step -> step.kind() != Step.Kind.START_MEMBERS)
+                                .findFirst()
+                                .orElse(finding.steps().getFirst()))
                 .distinct()
                 .toList();
     }
@@ -118,11 +117,10 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                                         finding -> PREREQUISITES.indexOf(finding.kind())));
         if (first.isPresent())
             return findings.stream()
-                    .map(
-                            finding ->
-                                    finding.isFault() && !LOCAL.contains(finding.kind())
-                                            ? finding.withSteps(first.get().steps())
-                                            : finding)
+                    .map(finding ->
+                            finding.isFault() && !LOCAL.contains(finding.kind())
+                                    ? finding.withSteps(first.get().steps())
+                                    : finding)
                     .toList();
         Optional<Finding> tooFew =
                 findings.stream()
@@ -131,18 +129,16 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
         // List the faults whose advice is to wait after the other faults: they may not clear until
         // the operator has fixed those. Warnings come last.
         return findings.stream()
-                .map(
-                        finding ->
-                                finding.kind() == Finding.Kind.TOO_FEW_COPIES && tooFew.isPresent()
-                                        ? finding.withSteps(tooFew.get().steps())
-                                        : finding)
+                .map(finding ->
+                        finding.kind() == Finding.Kind.TOO_FEW_COPIES && tooFew.isPresent()
+                                ? finding.withSteps(tooFew.get().steps())
+                                : finding)
                 .sorted(
                         Comparator.comparing((Finding finding) -> !finding.isFault())
-                                .thenComparing(
-                                        finding ->
-                                                finding.isFault()
-                                                        && finding.steps().getFirst().kind()
-                                                                == Step.Kind.WAIT))
+                                .thenComparing(finding ->
+                                        finding.isFault()
+                                                && finding.steps().getFirst().kind()
+                                                        == Step.Kind.WAIT))
                 .toList();
     }
 
@@ -153,10 +149,8 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     private static List<String> cautions(ClusterView cluster) {
         List<String> cautions = new ArrayList<>();
         List<Node> wiped =
-                cluster.where(
-                        node ->
-                                node.is(Node.State.WIPED)
-                                        && !cluster.facts.gone().contains(node.id()));
+                cluster.where(node ->
+                        node.is(Node.State.WIPED) && !cluster.facts.gone().contains(node.id()));
         if (!wiped.isEmpty())
             cautions.add(
                     "First check --data-dir and its volume on %s. If the data is only not mounted,"

@@ -12,12 +12,11 @@ record DiagnosisJson(Json json, ActionFormatter actions) {
                 .objects("members", cluster.nodes(), node -> write(cluster, node))
                 .objects("findings", diagnosis.findings(), this::write);
         Restores.choose(cluster)
-                .ifPresent(
-                        backup ->
-                                json.object("backup")
-                                        .field("name", backup.name())
-                                        .field("time", backup.time().toString())
-                                        .end());
+                .ifPresent(backup ->
+                        json.object("backup")
+                                .field("name", backup.name())
+                                .field("time", backup.time().toString())
+                                .end());
     }
 
     private void write(ClusterView cluster, Node node) {

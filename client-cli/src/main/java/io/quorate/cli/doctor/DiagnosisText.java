@@ -59,23 +59,20 @@ final class DiagnosisText {
      */
     private void addFindings(List<Finding> findings) {
         Map<List<Step>, List<Finding>> bySteps = new LinkedHashMap<>();
-        findings.forEach(
-                finding ->
-                        bySteps.computeIfAbsent(finding.steps(), _ -> new ArrayList<>())
-                                .add(finding));
-        bySteps.forEach(
-                (steps, same) -> {
-                    for (Finding finding : same)
-                        wrap(
-                                finding.isFault() ? "Fault: " : "Warning: ",
-                                "  ",
-                                finding.cause() + " " + finding.cost());
-                    for (int i = 0; i < steps.size(); i++)
-                        addStep(
-                                steps.size() == 1 ? "  Next: " : i == 0 ? "  Best: " : "  Or: ",
-                                steps.get(i));
-                    lines.add("");
-                });
+        findings.forEach(finding ->
+                bySteps.computeIfAbsent(finding.steps(), _ -> new ArrayList<>()).add(finding));
+        bySteps.forEach((steps, same) -> {
+            for (Finding finding : same)
+                wrap(
+                        finding.isFault() ? "Fault: " : "Warning: ",
+                        "  ",
+                        finding.cause() + " " + finding.cost());
+            for (int i = 0; i < steps.size(); i++)
+                addStep(
+                        steps.size() == 1 ? "  Next: " : i == 0 ? "  Best: " : "  Or: ",
+                        steps.get(i));
+            lines.add("");
+        });
     }
 
     private void addStep(String label, Step step) {
@@ -85,21 +82,19 @@ final class DiagnosisText {
         Map<String, List<String>> byExtent = new LinkedHashMap<>();
         step.losses().stream()
                 .sorted(Comparator.comparing(Loss::extent).reversed())
-                .forEach(
-                        loss ->
-                                byExtent.computeIfAbsent(extent(step, loss), _ -> new ArrayList<>())
-                                        .add(loss.keyspace()));
-        byExtent.forEach(
-                (extent, names) ->
-                        wrap(
-                                "    ",
-                                "    ",
-                                verb
-                                        + extent
-                                        + (names.contains(Loss.EVERY_KEYSPACE)
-                                                ? "every keyspace"
-                                                : Words.keyspaces(names))
-                                        + "."));
+                .forEach(loss ->
+                        byExtent.computeIfAbsent(extent(step, loss), _ -> new ArrayList<>())
+                                .add(loss.keyspace()));
+        byExtent.forEach((extent, names) ->
+                wrap(
+                        "    ",
+                        "    ",
+                        verb
+                                + extent
+                                + (names.contains(Loss.EVERY_KEYSPACE)
+                                        ? "every keyspace"
+                                        : Words.keyspaces(names))
+                                + "."));
         if (!step.torn().isEmpty())
             wrap(
                     "    ",

@@ -72,10 +72,8 @@ record Divisions(ClusterView cluster, GroupState group) {
     private List<List<String>> states() {
         Map<ByteString, List<String>> byDigest = new LinkedHashMap<>();
         for (String id :
-                group.where(
-                        replica ->
-                                !replica.getCorrupt()
-                                        && replica.getGroup().getAppliedIndex() > 0)) {
+                group.where(replica ->
+                        !replica.getCorrupt() && replica.getGroup().getAppliedIndex() > 0)) {
             if (cluster.isMember(id))
                 byDigest.computeIfAbsent(
                                 group.replicas().get(id).getDigest(), _ -> new ArrayList<>())
@@ -120,12 +118,11 @@ record Divisions(ClusterView cluster, GroupState group) {
         String id =
                 group.leader()
                         .filter(holders::contains)
-                        .orElseGet(
-                                () ->
-                                        holders.stream()
-                                                .filter(group.voters()::contains)
-                                                .findFirst()
-                                                .orElseThrow());
+                        .orElseGet(() ->
+                                holders.stream()
+                                        .filter(group.voters()::contains)
+                                        .findFirst()
+                                        .orElseThrow());
         var commands = new Commands(cluster);
         Action choice =
                 group.isFirst()

@@ -112,14 +112,11 @@ public final class DoctorCommand extends Subcommand {
                     .map(command -> command.commandLine().getParseResult())
                     .filter(parsed -> parsed.hasMatchedOption(option))
                     .findFirst()
-                    .ifPresent(
-                            parsed ->
-                                    Collections.addAll(
-                                            words,
-                                            option,
-                                            parsed.matchedOption(option)
-                                                    .originalStringValues()
-                                                    .getLast()));
+                    .ifPresent(parsed ->
+                            Collections.addAll(
+                                    words,
+                                    option,
+                                    parsed.matchedOption(option).originalStringValues().getLast()));
         }
         return words;
     }

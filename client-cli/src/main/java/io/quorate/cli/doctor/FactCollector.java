@@ -170,14 +170,11 @@ final class FactCollector {
             Consumer<KvException> failed) {
         var _ =
                 at.describeAsync(address)
-                        .whenComplete(
-                                (description, failure) ->
-                                        results.add(
-                                                () -> {
-                                                    if (failure == null)
-                                                        answered.accept(decode(description));
-                                                    else failed.accept(cause(failure));
-                                                }));
+                        .whenComplete((description, failure) ->
+                                results.add(() -> {
+                                    if (failure == null) answered.accept(decode(description));
+                                    else failed.accept(cause(failure));
+                                }));
     }
 
     private static MemberFacts decode(MemberDescription description) {
@@ -230,13 +227,10 @@ final class FactCollector {
 
     private List<Facts.Failure> failures() {
         List<Facts.Failure> failures = new ArrayList<>();
-        errors.forEach(
-                (address, why) ->
-                        failures.add(
-                                new Facts.Failure(
-                                        address,
-                                        kindOf(why),
-                                        why.facts().replace(address + ": ", ""))));
+        errors.forEach((address, why) ->
+                failures.add(
+                        new Facts.Failure(
+                                address, kindOf(why), why.facts().replace(address + ": ", ""))));
         for (String address : unanswered)
             failures.add(
                     new Facts.Failure(address, Facts.Failure.Kind.SILENT, "no answer in time"));

@@ -115,12 +115,11 @@ final class GroupState {
     Optional<String> leader() {
         return where(replica -> replica.getGroup().getRole() == Role.LEADER).stream()
                 .max(Comparator.comparingLong(id -> replicas.get(id).getGroup().getTerm()))
-                .or(
-                        () ->
-                                replicas.values().stream()
-                                        .map(replica -> replica.getGroup().getLeader())
-                                        .filter(this::runsUnseen)
-                                        .findAny());
+                .or(() ->
+                        replicas.values().stream()
+                                .map(replica -> replica.getGroup().getLeader())
+                                .filter(this::runsUnseen)
+                                .findAny());
     }
 
     /**
@@ -130,10 +129,9 @@ final class GroupState {
     private boolean runsUnseen(String id) {
         return !replicas.containsKey(id)
                 && cluster.node(id)
-                        .filter(
-                                node ->
-                                        node.is(Node.State.OLDER_RELEASE)
-                                                || node.is(Node.State.UNREACHABLE))
+                        .filter(node ->
+                                node.is(Node.State.OLDER_RELEASE)
+                                        || node.is(Node.State.UNREACHABLE))
                         .isPresent();
     }
 
@@ -166,13 +164,10 @@ final class GroupState {
     private boolean canElect() {
         return !hasOnlyOutsiders()
                 && voterSets()
-                        .allMatch(
-                                set ->
-                                        set.stream().filter(this::canVote).count()
-                                                >= Math.max(
-                                                                set.size() / 2,
-                                                                set.size() - writeQuorum(set))
-                                                        + 1);
+                        .allMatch(set ->
+                                set.stream().filter(this::canVote).count()
+                                        >= Math.max(set.size() / 2, set.size() - writeQuorum(set))
+                                                + 1);
     }
 
     boolean canVote(String id) {
@@ -252,9 +247,8 @@ final class GroupState {
 
     private static boolean hasIntact(Node node, int group) {
         return node.replica(group)
-                .filter(
-                        replica ->
-                                !replica.getCorrupt() && replica.getGroup().getAppliedIndex() > 0)
+                .filter(replica ->
+                        !replica.getCorrupt() && replica.getGroup().getAppliedIndex() > 0)
                 .isPresent();
     }
 

@@ -20,17 +20,14 @@ final class InputCheck {
     static Optional<String> whyRefused(Facts facts) {
         var cluster = new ClusterView(facts);
         return twoClusters(facts)
-                .or(
-                        () ->
-                                facts.gone().stream()
-                                        .flatMap(id -> whyNotGone(cluster, id).stream())
-                                        .findFirst())
-                .or(
-                        () ->
-                                facts.inspected().stream()
-                                        .flatMap(
-                                                report -> whyNotOfCluster(cluster, report).stream())
-                                        .findFirst());
+                .or(() ->
+                        facts.gone().stream()
+                                .flatMap(id -> whyNotGone(cluster, id).stream())
+                                .findFirst())
+                .or(() ->
+                        facts.inspected().stream()
+                                .flatMap(report -> whyNotOfCluster(cluster, report).stream())
+                                .findFirst());
     }
 
     private static Optional<String> twoClusters(Facts facts) {
@@ -45,13 +42,11 @@ final class InputCheck {
         return Optional.of(
                 "the endpoints are of several clusters: "
                         + byCluster.entrySet().stream()
-                                .map(
-                                        entry ->
-                                                "%016x has %s"
-                                                        .formatted(
-                                                                entry.getKey(),
-                                                                String.join(
-                                                                        ", ", entry.getValue())))
+                                .map(entry ->
+                                        "%016x has %s"
+                                                .formatted(
+                                                        entry.getKey(),
+                                                        String.join(", ", entry.getValue())))
                                 .collect(Collectors.joining("; "))
                         + ". Name those of one");
     }
@@ -67,13 +62,11 @@ final class InputCheck {
 
     private static Optional<String> whyNotGone(ClusterView cluster, String id) {
         if (cluster.facts.inspected().stream()
-                .anyMatch(
-                        report ->
-                                PartialFacts.idOf(report).equals(id)
-                                        && !Census.isEmpty(report)
-                                        && report.getGroupsCount() > 0
-                                        && (report.getWouldStart()
-                                                || report.getCanBeSoleSurvivor())))
+                .anyMatch(report ->
+                        PartialFacts.idOf(report).equals(id)
+                                && !Census.isEmpty(report)
+                                && report.getGroupsCount() > 0
+                                && (report.getWouldStart() || report.getCanBeSoleSurvivor())))
             return Optional.of(
                     "--gone names "
                             + id
@@ -81,11 +74,10 @@ final class InputCheck {
         Optional<Node> node = cluster.node(id);
         if (node.isPresent())
             return node.filter(eachNode -> eachNode.isUp() || eachNode.is(Node.State.UNREACHABLE))
-                    .map(
-                            _ ->
-                                    "--gone names "
-                                            + id
-                                            + ", which still runs: stop it, or do not name it");
+                    .map(_ ->
+                            "--gone names "
+                                    + id
+                                    + ", which still runs: stop it, or do not name it");
         if (!cluster.hasLog() || cluster.status.getRemovedIdsList().contains(id))
             return Optional.empty();
         return Optional.of(

@@ -28,13 +28,9 @@ final class LostData {
             // the advice is first to start the absent member, or to replace it if it is lost.
             boolean isFinal =
                     group.holders().stream()
-                            .allMatch(
-                                    id ->
-                                            cluster.node(id).stream()
-                                                    .allMatch(
-                                                            node ->
-                                                                    !node.isMember()
-                                                                            || node.isUp()));
+                            .allMatch(id ->
+                                    cluster.node(id).stream()
+                                            .allMatch(node -> !node.isMember() || node.isUp()));
             if (isFinal && !(group.location.getLost() && group.location.getDeleting()))
                 byKeyspace
                         .computeIfAbsent(group.location.getKeyspace(), _ -> new ArrayList<>())
@@ -148,10 +144,9 @@ final class LostData {
         for (DirectoryReport report : cluster.facts.inspected()) {
             if (cluster.node(PartialFacts.idOf(report)).filter(Node::isUp).isEmpty()
                     && report.getGroupsList().stream()
-                            .anyMatch(
-                                    group ->
-                                            lost.contains(group.getGroup())
-                                                    && group.getStoreDamage().isEmpty()))
+                            .anyMatch(group ->
+                                    lost.contains(group.getGroup())
+                                            && group.getStoreDamage().isEmpty()))
                 text.append(
                         " The disk of %s has a replica: first start that node, and ask again."
                                 .formatted(PartialFacts.idOf(report)));
@@ -166,10 +161,9 @@ final class LostData {
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
-                cluster.groups(
-                        group ->
-                                !lost.contains(group)
-                                        && lost.stream().anyMatch(group::sharesTransactionsWith));
+                cluster.groups(group ->
+                        !lost.contains(group)
+                                && lost.stream().anyMatch(group::sharesTransactionsWith));
         if (partners.isEmpty()) return List.of();
         return ClusterView.keyspaces(Stream.concat(partners.stream(), lost.stream()).toList());
     }

@@ -128,10 +128,8 @@ final class LostMajority {
                         .map(node -> new Survivors(cluster, Step.Kind.SOLE_SURVIVOR, List.of(node)))
                         .min(Survivors.BEST_FIRST);
         if (alone.isPresent()) {
-            ways.removeIf(
-                    way ->
-                            way.kept().equals(alone.get().kept())
-                                    && !way.keepsMoreThan(alone.get()));
+            ways.removeIf(way ->
+                    way.kept().equals(alone.get().kept()) && !way.keepsMoreThan(alone.get()));
             ways.add(alone.get());
         }
         ways.sort(Survivors.BEST_FIRST);
@@ -202,10 +200,9 @@ final class LostMajority {
         return hasLog(node)
                 && node.facts().getGroupsList().stream()
                         .filter(LostMajority::isDamaged)
-                        .allMatch(
-                                replica ->
-                                        Survivors.servesAfterRestart(replica)
-                                                && replica.getGroup().getRole() != Role.MENDING);
+                        .allMatch(replica ->
+                                Survivors.servesAfterRestart(replica)
+                                        && replica.getGroup().getRole() != Role.MENDING);
     }
 
     /**
@@ -253,10 +250,9 @@ final class LostMajority {
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))
             return cluster.facts.inspected().stream()
-                    .anyMatch(
-                            report ->
-                                    PartialFacts.idOf(report).equals(node.id())
-                                            && report.getCanBeSoleSurvivor());
+                    .anyMatch(report ->
+                            PartialFacts.idOf(report).equals(node.id())
+                                    && report.getCanBeSoleSurvivor());
         boolean isPlaced =
                 !cluster.groups(GroupState::isPlaced).isEmpty()
                         || (cluster.directory.getUsesPlacement() && !cluster.rings.isEmpty());

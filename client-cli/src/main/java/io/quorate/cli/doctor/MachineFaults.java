@@ -190,11 +190,9 @@ final class MachineFaults {
         for (Node node : cluster.where(Node::isUp)) {
             List<String> missed =
                     node.facts().getStatus().getMembersList().stream()
-                            .filter(
-                                    member ->
-                                            !member.getConnected()
-                                                    || member.getLiveness()
-                                                            == Liveness.LIVENESS_DEAD)
+                            .filter(member ->
+                                    !member.getConnected()
+                                            || member.getLiveness() == Liveness.LIVENESS_DEAD)
                             .map(Member::getId)
                             .filter(id -> cluster.node(id).filter(Node::isUp).isPresent())
                             .toList();

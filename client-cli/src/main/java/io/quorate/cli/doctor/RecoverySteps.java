@@ -137,10 +137,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         return way.kept().stream()
                 .flatMap(node -> node.facts().getProposedMembersList().stream())
                 .filter(id -> cluster.node(id).isEmpty())
-                .filter(
-                        id ->
-                                cluster.facts.answers().stream()
-                                        .noneMatch(answer -> answer.id().equals(id)))
+                .filter(id ->
+                        cluster.facts.answers().stream()
+                                .noneMatch(answer -> answer.id().equals(id)))
                 .distinct()
                 .toList();
     }
@@ -152,11 +151,8 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     private List<Node> coordinators() {
         List<Node> informed =
                 way.kept().stream()
-                        .filter(
-                                node ->
-                                        node.facts()
-                                                .getProposedMembersList()
-                                                .containsAll(neverAdded()))
+                        .filter(node ->
+                                node.facts().getProposedMembersList().containsAll(neverAdded()))
                         .toList();
         return informed.isEmpty() ? way.kept() : informed;
     }

@@ -75,11 +75,10 @@ final class Repairs {
 
     private static Stream<PlacedGroup> allPlaced(ClusterView cluster) {
         return placementAtLeader(cluster).stream()
-                .flatMap(
-                        response ->
-                                Stream.concat(
-                                        response.getGroupsList().stream(),
-                                        response.getRingsList().stream()));
+                .flatMap(response ->
+                        Stream.concat(
+                                response.getGroupsList().stream(),
+                                response.getRingsList().stream()));
     }
 
     private void addWaiting(
@@ -132,11 +131,9 @@ final class Repairs {
         Function<GroupState, List<String>> damaged =
                 group ->
                         group
-                                .where(
-                                        replica ->
-                                                replica.getCorrupt()
-                                                        || replica.getGroup().getRole()
-                                                                == Role.MENDING)
+                                .where(replica ->
+                                        replica.getCorrupt()
+                                                || replica.getGroup().getRole() == Role.MENDING)
                                 .stream()
                                 .filter(cluster::isMember)
                                 .toList();
@@ -170,10 +167,9 @@ final class Repairs {
 
     private List<String> joining(RingState ring) {
         return ring.replicas().stream()
-                .filter(
-                        id ->
-                                !ring.serving().contains(id)
-                                        && cluster.node(id).filter(Node::isUp).isPresent())
+                .filter(id ->
+                        !ring.serving().contains(id)
+                                && cluster.node(id).filter(Node::isUp).isPresent())
                 .toList();
     }
 
@@ -183,11 +179,10 @@ final class Repairs {
                         .filter(group -> group.leader().isPresent() && !behind(group).isEmpty())
                         .toList();
         List<RingState> rings =
-                cluster.rings(
-                        ring ->
-                                !joining(ring).isEmpty()
-                                        && !ring.awaitsRecovery()
-                                        && !ring.waitsForLeavers());
+                cluster.rings(ring ->
+                        !joining(ring).isEmpty()
+                                && !ring.awaitsRecovery()
+                                && !ring.waitsForLeavers());
         if (groups.isEmpty() && rings.isEmpty()) return;
         var members = new TreeSet<>(members(groups, this::behind));
         rings.forEach(ring -> members.addAll(joining(ring)));
@@ -231,10 +226,8 @@ final class Repairs {
     private boolean lacksCopies(LocationFacts location) {
         long present =
                 location.getReplicasList().stream()
-                        .filter(
-                                id ->
-                                        cluster.isMember(id)
-                                                && !location.getLearnersList().contains(id))
+                        .filter(id ->
+                                cluster.isMember(id) && !location.getLearnersList().contains(id))
                         .count();
         return present < location.getCopies()
                 || !location.getReplicasList().stream().allMatch(cluster::isMember)
@@ -245,19 +238,16 @@ final class Repairs {
         List<GroupState> groups =
                 working().stream().filter(group -> lacksCopies(group.location)).toList();
         List<RingState> rings =
-                cluster.rings(
-                        ring ->
-                                lacksCopies(ring.location())
-                                        && !ring.awaitsRecovery()
-                                        && !ring.waitsForLeavers());
+                cluster.rings(ring ->
+                        lacksCopies(ring.location())
+                                && !ring.awaitsRecovery()
+                                && !ring.waitsForLeavers());
         if (groups.isEmpty() && rings.isEmpty()) return;
         List<String> keyspaces = ClusterView.keyspaces(groups, rings);
         Optional<String> obstacle =
                 allPlaced(cluster)
-                        .filter(
-                                group ->
-                                        group.hasObstacle()
-                                                && keyspaces.contains(group.getKeyspace()))
+                        .filter(group ->
+                                group.hasObstacle() && keyspaces.contains(group.getKeyspace()))
                         .map(group -> group.getObstacle().getWhy())
                         .findFirst();
         var commands = new Commands(cluster);
@@ -350,11 +340,10 @@ final class Repairs {
 
     private void addStandbyTimeout() {
         List<Node> fenced =
-                cluster.where(
-                        node ->
-                                node.isUp()
-                                        && !node.facts().getFrozen()
-                                        && !node.facts().getFence().isEmpty());
+                cluster.where(node ->
+                        node.isUp()
+                                && !node.facts().getFrozen()
+                                && !node.facts().getFence().isEmpty());
         if (fenced.isEmpty()) return;
         addWaiting(
                 Finding.Kind.STANDBY_TIMEOUT,

@@ -35,10 +35,8 @@ final class Replacements {
                         .where(node -> node.stays() && (node.isLost() || isStranded(cluster, node)))
                         .stream()
                         .sorted(
-                                Comparator.comparing(
-                                        node ->
-                                                node.listing().getStanding()
-                                                        == node.listing().getNext()))
+                                Comparator.comparing(node ->
+                                        node.listing().getStanding() == node.listing().getNext()))
                         .toList();
         if (lost.isEmpty()) return tooFewMembers(cluster).stream().toList();
         Node next = lost.getFirst();
@@ -46,14 +44,13 @@ final class Replacements {
                 cluster.isChanging() && next.listing().getStanding() == next.listing().getNext();
         String cause =
                 lost.stream()
-                        .map(
-                                node ->
-                                        node.id()
-                                                + " is "
-                                                + Words.state(node)
-                                                + (node.detail().isEmpty()
-                                                        ? "."
-                                                        : " (" + node.detail() + ")."))
+                        .map(node ->
+                                node.id()
+                                        + " is "
+                                        + Words.state(node)
+                                        + (node.detail().isEmpty()
+                                                ? "."
+                                                : " (" + node.detail() + ")."))
                         .collect(Collectors.joining(" "));
         List<String> stopped =
                 ClusterView.keyspaces(
@@ -83,17 +80,15 @@ final class Replacements {
      */
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)
-                .filter(
-                        report ->
-                                report.getObstaclesCount() == 1
-                                        && report.getObstacles(0).getFile().equals("peers"))
-                .map(
-                        report ->
-                                Step.manual(
-                                        ("Move the file 'peers' out of %s, start %s,"
-                                                        + " and ask again without its report.")
-                                                .formatted(report.getPath(), node.id()),
-                                        List.of(node.id())));
+                .filter(report ->
+                        report.getObstaclesCount() == 1
+                                && report.getObstacles(0).getFile().equals("peers"))
+                .map(report ->
+                        Step.manual(
+                                ("Move the file 'peers' out of %s, start %s,"
+                                                + " and ask again without its report.")
+                                        .formatted(report.getPath(), node.id()),
+                                List.of(node.id())));
     }
 
     /**
@@ -110,11 +105,10 @@ final class Replacements {
 
     private static Step ofLost(ClusterView cluster, Node old) {
         List<GroupState> lostGroups =
-                cluster.groups(
-                        group ->
-                                !group.location.getLost()
-                                        && group.hasNoCopy()
-                                        && group.holders().contains(old.id()));
+                cluster.groups(group ->
+                        !group.location.getLost()
+                                && group.hasNoCopy()
+                                && group.holders().contains(old.id()));
         List<Loss> losses = new ArrayList<>();
         lostGroups.forEach(group -> losses.addAll(group.losses(Loss.Extent.ALL, 0)));
         boolean forces = cluster.refusesMemberChanges();

@@ -42,22 +42,16 @@ final class Restores {
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
             return stored.newest()
-                    .filter(
-                            summary ->
-                                    summary.source().stream()
-                                            .allMatch(
-                                                    of ->
-                                                            of.clusterId() == own
-                                                                    && (mayHaveHistory
-                                                                            || of.lineage()
-                                                                                    .isEmpty())));
+                    .filter(summary ->
+                            summary.source().stream()
+                                    .allMatch(of ->
+                                            of.clusterId() == own
+                                                    && (mayHaveHistory || of.lineage().isEmpty())));
         return stored.all().stream()
                 .filter(summary -> summary.source().filter(of -> precedes(of, cluster)).isPresent())
                 .sorted(
-                        Comparator.comparingInt(
-                                summary ->
-                                        histories.indexOf(
-                                                historyOf(summary.source().orElseThrow()))))
+                        Comparator.comparingInt(summary ->
+                                histories.indexOf(historyOf(summary.source().orElseThrow()))))
                 .reduce((_, later) -> later);
     }
 
@@ -82,14 +76,10 @@ final class Restores {
     /** What a restore would keep, as a sentence; empty without {@code --backups}. */
     static Optional<String> describe(ClusterView cluster) {
         return choose(cluster)
-                .map(
-                        backup ->
-                                ("A restore of %s would keep the writes up to %s,"
-                                                + " if 'kvctl backup verify %s' passes it.")
-                                        .formatted(
-                                                backup.name(),
-                                                backup.time(),
-                                                destination(cluster)));
+                .map(backup ->
+                        ("A restore of %s would keep the writes up to %s,"
+                                        + " if 'kvctl backup verify %s' passes it.")
+                                .formatted(backup.name(), backup.time(), destination(cluster)));
     }
 
     /**
@@ -156,13 +146,12 @@ final class Restores {
         // Only the leader of group 1 is sure to know all keyspaces.
         if (!cluster.hasLog()) losses.replaceAll(Restores::ofEveryKeyspace);
         else if (cluster.first().leader().isEmpty()) losses.add(Loss.IN_EVERY_KEYSPACE);
-        cluster.rings.forEach(
-                ring ->
-                        losses.add(
-                                ring.loss(
-                                        lacks(backup, ring.location().getGroup())
-                                                ? Loss.Extent.ALL
-                                                : Loss.Extent.UNREPLICATED)));
+        cluster.rings.forEach(ring ->
+                losses.add(
+                        ring.loss(
+                                lacks(backup, ring.location().getGroup())
+                                        ? Loss.Extent.ALL
+                                        : Loss.Extent.UNREPLICATED)));
         if (cluster.groups.isEmpty())
             losses.add(new Loss(Loss.EVERY_KEYSPACE, Loss.Extent.UNREPLICATED, 0, false));
         return Step.of(
@@ -185,10 +174,9 @@ final class Restores {
     static Step withRingsFromBackup(ClusterView cluster, Step step) {
         Optional<StoredBackups.Summary> backup = choose(cluster);
         List<RingState> emptied =
-                cluster.rings(
-                        ring ->
-                                step.losses().contains(ring.loss(Loss.Extent.ALL))
-                                        && !lacks(backup, ring.location().getGroup()));
+                cluster.rings(ring ->
+                        step.losses().contains(ring.loss(Loss.Extent.ALL))
+                                && !lacks(backup, ring.location().getGroup()));
         if (emptied.isEmpty()) return step;
         String names = Words.keyspaces(ClusterView.keyspaces(List.of(), emptied));
         return step.withSummary(step.summary() + " " + copyOut(cluster, names, "--r 1"));
@@ -206,14 +194,13 @@ final class Restores {
                 || backup.isEmpty()
                 || histories.isEmpty()
                 || historyOf(backup.get()) == histories.getLast()) return List.of();
-        return cluster.rings(
-                ring -> {
-                    int group = ring.location().getGroup();
-                    return backup.get().revisions().containsKey(group)
-                            && cluster.where(Node::isUp).stream()
-                                    .flatMap(node -> node.ringReplica(group).stream())
-                                    .allMatch(replica -> replica.getKeys() == 0);
-                });
+        return cluster.rings(ring -> {
+            int group = ring.location().getGroup();
+            return backup.get().revisions().containsKey(group)
+                    && cluster.where(Node::isUp).stream()
+                            .flatMap(node -> node.ringReplica(group).stream())
+                            .allMatch(replica -> replica.getKeys() == 0);
+        });
     }
 
     /** The groups that are in the backup chosen for a restore, but no longer in the cluster. */

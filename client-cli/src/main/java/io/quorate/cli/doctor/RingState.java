@@ -45,13 +45,12 @@ record RingState(ClusterView cluster, LocationFacts location) {
      */
     List<String> where(Predicate<RingReplicaFacts> holds) {
         return holders().stream()
-                .filter(
-                        id ->
-                                cluster.node(id)
-                                        .filter(cluster::takesPart)
-                                        .flatMap(node -> node.ringReplica(location.getGroup()))
-                                        .filter(holds)
-                                        .isPresent())
+                .filter(id ->
+                        cluster.node(id)
+                                .filter(cluster::takesPart)
+                                .flatMap(node -> node.ringReplica(location.getGroup()))
+                                .filter(holds)
+                                .isPresent())
                 .toList();
     }
 

@@ -56,11 +56,8 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                                 + " If one is another node, start it first.")
                         .formatted(String.join(", ", addresses), String.join(", ", candidates));
         return steps.stream()
-                .map(
-                        step ->
-                                step.losses().isEmpty()
-                                        ? step
-                                        : step.withSummary(step.summary() + caution))
+                .map(step ->
+                        step.losses().isEmpty() ? step : step.withSummary(step.summary() + caution))
                 .toList();
     }
 

@@ -242,10 +242,8 @@ final class Survivors {
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;
         for (String id :
-                group.where(
-                        replica ->
-                                !replica.getCorrupt()
-                                        && Census.BY_LOG.compare(replica, source) > 0)) {
+                group.where(replica ->
+                        !replica.getCorrupt() && Census.BY_LOG.compare(replica, source) > 0)) {
             if (keeps(id)) continue;
             long changes = changesBeyond(source, group.replicas().get(id));
             staleLogs++;

@@ -68,12 +68,11 @@ final class Warnings {
     private static Optional<Finding> loading(ClusterView cluster) {
         List<String> keyspaces =
                 ClusterView.keyspaces(
-                        cluster.groups(
-                                group ->
-                                        group.leader()
-                                                .map(group.replicas()::get)
-                                                .filter(GroupReplicaFacts::getLoading)
-                                                .isPresent()));
+                        cluster.groups(group ->
+                                group.leader()
+                                        .map(group.replicas()::get)
+                                        .filter(GroupReplicaFacts::getLoading)
+                                        .isPresent()));
         return manual(
                 Finding.Kind.KEYSPACE_LOADING,
                 "A restore or an import of " + Words.keyspaces(keyspaces) + " is not finished.",
@@ -185,11 +184,10 @@ final class Warnings {
                 ids -> {
                     Set<String> zones =
                             ids.stream()
-                                    .map(
-                                            id ->
-                                                    cluster.node(id)
-                                                            .map(node -> node.listing().getZone())
-                                                            .orElse(""))
+                                    .map(id ->
+                                            cluster.node(id)
+                                                    .map(node -> node.listing().getZone())
+                                                    .orElse(""))
                                     .collect(Collectors.toSet());
                     return ids.size() > 1 && zones.size() == 1 && !zones.contains("");
                 };

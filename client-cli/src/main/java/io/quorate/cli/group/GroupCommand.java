@@ -161,12 +161,11 @@ public final class GroupCommand extends CommandGroup {
                     MemberStatuses.ofGroup(there, group.number(), globals().endpoints());
             int writeQuorum = cluster.mostUpToDate().map(MemberStatus::writeQuorum).orElse(0);
             if (wantsJson()) {
-                return printJson(
-                        json -> {
-                            group.fields(json);
-                            if (writeQuorum > 0) json.field("write_quorum", writeQuorum);
-                            StatusCommand.members(json, cluster);
-                        });
+                return printJson(json -> {
+                    group.fields(json);
+                    if (writeQuorum > 0) json.field("write_quorum", writeQuorum);
+                    StatusCommand.members(json, cluster);
+                });
             }
             GroupView.print(List.of(group), streams());
             streams().line("");

@@ -75,10 +75,8 @@ final class GroupMoveCommand extends GroupCommand.Named {
         if (!waits) return print(moving, group, State.OPEN, begun);
         Optional<Placement.Status> ended =
                 new PlacementWait(this, client, limit)
-                        .until(
-                                status ->
-                                        status.group(group).filter(this::isMoving).stream()
-                                                .toList());
+                        .until(status ->
+                                status.group(group).filter(this::isMoving).stream().toList());
         if (ended.isEmpty()) {
             if (!wasInterrupted()) print(moving, group, State.OPEN, begun);
             return limit.giveUp("kvctl placement");

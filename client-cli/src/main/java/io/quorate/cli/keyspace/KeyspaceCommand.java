@@ -131,10 +131,9 @@ public final class KeyspaceCommand extends CommandGroup {
         private boolean isInAnotherGroup(KvClient client) {
             return group.isPresent()
                     && client.keyspaces().list().keyspaces().stream()
-                            .anyMatch(
-                                    keyspace ->
-                                            keyspace.name().equals(name)
-                                                    && keyspace.group() != group.get());
+                            .anyMatch(keyspace ->
+                                    keyspace.name().equals(name)
+                                            && keyspace.group() != group.get());
         }
 
         @Override

@@ -85,35 +85,32 @@ final class KeyspaceFormatter {
         if (state.historyBytesMax() > 0)
             text.add(of(state.historyBytes(), state.historyBytesMax(), " bytes of history"));
         state.loading()
-                .ifPresent(
-                        load ->
-                                text.add(
-                                        "loading from %s: began at revision %s, now at %s"
-                                                .formatted(
-                                                        load.source(),
-                                                        load.baseRevision(),
-                                                        load.revision())));
+                .ifPresent(load ->
+                        text.add(
+                                "loading from %s: began at revision %s, now at %s"
+                                        .formatted(
+                                                load.source(),
+                                                load.baseRevision(),
+                                                load.revision())));
         return text.toString();
     }
 
     static void fields(Json json, KeyspaceState state) {
         fields(json, state.keyspace());
         state.partitions()
-                .ifPresent(
-                        partitions ->
-                                json.field("partitions", partitions.all().size())
-                                        .field("partition_depth", partitions.depth()));
+                .ifPresent(partitions ->
+                        json.field("partitions", partitions.all().size())
+                                .field("partition_depth", partitions.depth()));
         if (state.historyBytesMax() > 0)
             json.field("history_bytes", state.historyBytes())
                     .field("history_bytes_max", state.historyBytesMax());
         state.loading()
-                .ifPresent(
-                        load ->
-                                json.object("loading")
-                                        .field("source", load.source())
-                                        .field("base_revision", load.baseRevision())
-                                        .field("revision", load.revision())
-                                        .end());
+                .ifPresent(load ->
+                        json.object("loading")
+                                .field("source", load.source())
+                                .field("base_revision", load.baseRevision())
+                                .field("revision", load.revision())
+                                .end());
         json.header(state.header());
     }
 

@@ -222,15 +222,14 @@ final class KeyspaceRestoreCommand extends Subcommand {
         } catch (KvException why) {
             return stopped(why, "the keyspace is restored, but " + tenant.ownerAdvice(name));
         }
-        home.ifPresent(
-                old ->
-                        printWarning(
-                                "the home of "
-                                        + tenant.owner()
-                                        + " is now "
-                                        + name
-                                        + ", and no longer "
-                                        + old));
+        home.ifPresent(old ->
+                printWarning(
+                        "the home of "
+                                + tenant.owner()
+                                + " is now "
+                                + name
+                                + ", and no longer "
+                                + old));
         if (hasUsers(client))
             printWarning(
                     "grants are not restored: if roles had rights in the saved keyspace,"

@@ -101,12 +101,11 @@ public final class GetCommand extends ReadCommand {
     private void printSiblings(Bytes key, Siblings found) throws IOException {
         explain(found.header());
         if (wantsJson()) {
-            printJson(
-                    json ->
-                            json.field("found", true)
-                                    .field("key", key)
-                                    .values("siblings", found.values())
-                                    .header(found.header()));
+            printJson(json ->
+                    json.field("found", true)
+                            .field("key", key)
+                            .values("siblings", found.values())
+                            .header(found.header()));
             return;
         }
         for (Bytes value : found.values()) streams().line(Text.pair(key, value));

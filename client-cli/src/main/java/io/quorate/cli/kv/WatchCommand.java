@@ -216,11 +216,10 @@ public final class WatchCommand extends Subcommand {
                 missing--) {
             KeyChange change = changes.next();
             if (wantsJson())
-                printJson(
-                        json -> {
-                            fields(json, update, change);
-                            if (!changes.hasNext()) field(json, token.get());
-                        });
+                printJson(json -> {
+                    fields(json, update, change);
+                    if (!changes.hasNext()) field(json, token.get());
+                });
             else streams().line(text(update.revision(), change));
         }
         streams().flush();

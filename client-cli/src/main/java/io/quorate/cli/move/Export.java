@@ -70,10 +70,8 @@ final class Export implements AutoCloseable {
                 isStale ? Optional.empty() : Optional.of(latest.keyspaces().state(keyspace));
         Optional<Partitioning> layout = client.keyspaces().partitioning(keyspace);
         partitions =
-                layout.filter(
-                        partitioning ->
-                                partition.isEmpty()
-                                        && !partitioning.areTogether(Keys.prefix(prefix)));
+                layout.filter(partitioning ->
+                        partition.isEmpty() && !partitioning.areTogether(Keys.prefix(prefix)));
         int count = layout.map(Partitioning::count).orElse(0);
         history =
                 state.isPresent()
@@ -82,10 +80,8 @@ final class Export implements AutoCloseable {
         hold =
                 isOfRing || count > 0 || isRevisionGiven
                         ? Optional.empty()
-                        : state.map(
-                                        keyspaceState ->
-                                                latest.keyspaces()
-                                                        .holdHistory(keyspaceState.keyspace()))
+                        : state.map(keyspaceState ->
+                                        latest.keyspaces().holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
         // Read the current revision again. 'hold' blocks compaction only from the moment it was
         // acquired, so the revision that was read before then may not be protected.

@@ -306,10 +306,8 @@ final class RevisionImport {
         // also drops the delete events at 'oldest' itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
-                        .filter(
-                                load ->
-                                        !mustRestart
-                                                && reached >= oldest + (hasEvents(load) ? 1 : 0));
+                        .filter(load ->
+                                !mustRestart && reached >= oldest + (hasEvents(load) ? 1 : 0));
         long base = mustRestart ? newest : Math.max(oldest, reached);
         KeyspaceLoader load =
                 usable.isPresent()

@@ -114,22 +114,10 @@ final class PlacementFormatter {
     static Optional<String> note(Placement.Group group) {
         String name = "group " + group.number();
         return group.obstacle()
-                .map(
-                        obstacle ->
-                                name
-                                        + " needs a move ("
-                                        + obstacle.reason()
-                                        + "), but "
-                                        + obstacle.why())
-                .or(
-                        () ->
-                                group.move()
-                                        .map(
-                                                move ->
-                                                        name
-                                                                + " "
-                                                                + describe(
-                                                                        move, group.storeBytes())));
+                .map(obstacle ->
+                        name + " needs a move (" + obstacle.reason() + "), but " + obstacle.why())
+                .or(() ->
+                        group.move().map(move -> name + " " + describe(move, group.storeBytes())));
     }
 
     private static String describe(Placement.Move move, long storeBytes) {
@@ -185,23 +173,21 @@ final class PlacementFormatter {
                 .field("store_bytes", group.storeBytes());
 
         group.move()
-                .ifPresent(
-                        move ->
-                                json.object("move")
-                                        .field("from", move.from())
-                                        .field("to", move.to())
-                                        .field("reason", move.reason())
-                                        .field("cancelled", move.isCancelled())
-                                        .field("stage", move.stage())
-                                        .field("copied_bytes", move.copiedBytes())
-                                        .field("age_ms", move.age().toMillis())
-                                        .end());
+                .ifPresent(move ->
+                        json.object("move")
+                                .field("from", move.from())
+                                .field("to", move.to())
+                                .field("reason", move.reason())
+                                .field("cancelled", move.isCancelled())
+                                .field("stage", move.stage())
+                                .field("copied_bytes", move.copiedBytes())
+                                .field("age_ms", move.age().toMillis())
+                                .end());
         group.obstacle()
-                .ifPresent(
-                        obstacle ->
-                                json.object("obstacle")
-                                        .field("reason", obstacle.reason())
-                                        .field("why", obstacle.why())
-                                        .end());
+                .ifPresent(obstacle ->
+                        json.object("obstacle")
+                                .field("reason", obstacle.reason())
+                                .field("why", obstacle.why())
+                                .end());
     }
 }

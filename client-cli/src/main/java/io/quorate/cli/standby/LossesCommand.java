@@ -22,10 +22,9 @@ final class LossesCommand extends Subcommand {
     protected int run(KvClient client) throws IOException {
         Standby.Losses recorded = client.standby().losses();
         if (wantsJson()) {
-            printJson(
-                    json ->
-                            json.objects("losses", recorded.losses(), loss -> fields(json, loss))
-                                    .header(recorded.header()));
+            printJson(json ->
+                    json.objects("losses", recorded.losses(), loss -> fields(json, loss))
+                            .header(recorded.header()));
         } else if (recorded.losses().isEmpty()) {
             streams().line("no loss is recorded");
         } else {

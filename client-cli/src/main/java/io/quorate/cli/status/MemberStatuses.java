@@ -93,10 +93,8 @@ public record MemberStatuses(List<Row> rows) {
                         .filter(one -> replicas.get().contains(one.id()));
         return new MemberStatuses(
                 all(
-                        holders.map(
-                                one ->
-                                        requestStatus(
-                                                one.through(there), one.id(), one.address()))));
+                        holders.map(one ->
+                                requestStatus(one.through(there), one.id(), one.address()))));
     }
 
     /** Like {@code fetch}, but throws a {@code KvException} if no member answers. */

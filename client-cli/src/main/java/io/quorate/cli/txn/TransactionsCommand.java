@@ -74,11 +74,10 @@ public final class TransactionsCommand extends CommandGroup {
                 return client.transactions().list().transactions();
             var asked =
                     MemberStatuses.require(client, globals().endpoints()).members().stream()
-                            .map(
-                                    member ->
-                                            member.through(client)
-                                                    .transactions()
-                                                    .listAsync(member.address()))
+                            .map(member ->
+                                    member.through(client)
+                                            .transactions()
+                                            .listAsync(member.address()))
                             .toList();
             Map<String, Transactions.Open> byId = new TreeMap<>();
             List<Transactions.OpenList> lists = Futures.successful(asked);

@@ -72,12 +72,11 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
                         .toList();
         long amount = random.nextLong(1, 100);
         var runs = new AtomicInteger();
-        return store.transact(
-                txn -> {
-                    add(txn, accounts.getFirst(), -amount * (accounts.size() - 1));
-                    accounts.stream().skip(1).forEach(account -> add(txn, account, amount));
-                    return runs.incrementAndGet();
-                });
+        return store.transact(txn -> {
+            add(txn, accounts.getFirst(), -amount * (accounts.size() - 1));
+            accounts.stream().skip(1).forEach(account -> add(txn, account, amount));
+            return runs.incrementAndGet();
+        });
     }
 
     /** Adds to a balance. A missing account counts as 0, so its loss shows in the sum. */

@@ -99,10 +99,8 @@ public final class PartitionWorkload implements AutoCloseable {
                 !hasReadLast
                         ? Optional.of("the last read failed, which shows lost writes")
                         : histories.stream()
-                                        .allMatch(
-                                                history ->
-                                                        WorkloadRun.whyInconclusiveOf(history)
-                                                                .isPresent())
+                                        .allMatch(history ->
+                                                WorkloadRun.whyInconclusiveOf(history).isPresent())
                                 ? WorkloadRun.whyInconclusiveOf(histories.getFirst())
                                 : Optional.empty();
         return Finding.weakened(
@@ -206,12 +204,11 @@ public final class PartitionWorkload implements AutoCloseable {
             List<Response.Pair> pairs =
                     kvs.stream()
                             .filter(kv -> partitions.of(kv.key()) == partition)
-                            .map(
-                                    kv ->
-                                            new Response.Pair(
-                                                    OperationExecutor.text(kv.key()),
-                                                    OperationExecutor.text(kv.value()),
-                                                    kv.modRevision()))
+                            .map(kv ->
+                                    new Response.Pair(
+                                            OperationExecutor.text(kv.key()),
+                                            OperationExecutor.text(kv.value()),
+                                            kv.modRevision()))
                             .toList();
             return new Outcome.Ok(
                     new Response.Pairs(pairs),

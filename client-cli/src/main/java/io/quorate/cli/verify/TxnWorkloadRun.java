@@ -51,11 +51,10 @@ final class TxnWorkloadRun extends WorkloadDriver<List<Finding>> {
     /** Runs the clients. Half of them use exactly-once writes. */
     private void load(TxnWorkload workload) {
         List<KvClient> stores = List.of(client, client.exactlyOnce());
-        runClients(
-                (number, random) ->
-                        () -> {
-                            workload.work(stores.get(number % 2), number, random);
-                            operations.incrementAndGet();
-                        });
+        runClients((number, random) ->
+                () -> {
+                    workload.work(stores.get(number % 2), number, random);
+                    operations.incrementAndGet();
+                });
     }
 }

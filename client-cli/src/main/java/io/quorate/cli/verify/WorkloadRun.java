@@ -160,9 +160,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     private void load(MemberClients members, OperationExecutor executor) {
         try (var flood = new OverloadGenerator()) {
             var clients =
-                    startClients(
-                            (number, random) ->
-                                    new Client(number - 1, random, members, executor)::step);
+                    startClients((number, random) ->
+                            new Client(number - 1, random, members, executor)::step);
             if (settings.load() == Load.OVERLOAD)
                 flood.start(settings.addresses(), client, executor);
             await(clients);

@@ -36,11 +36,10 @@ final class ClosedLoopTest {
             if (firstIssued.size() < 1_000) firstIssued.add(n);
             outstanding++;
             most = Math.max(most, outstanding);
-            thread.execute(
-                    () -> {
-                        outstanding--;
-                        done.succeeded();
-                    });
+            thread.execute(() -> {
+                outstanding--;
+                done.succeeded();
+            });
         }
 
         @Override
@@ -64,11 +63,10 @@ final class ClosedLoopTest {
         var loop = new ClosedLoop(target, 5, 10);
         Thread stopper =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    while (loop.soFar() < 2_000) Thread.yield();
-                                    loop.stop();
-                                });
+                        .start(() -> {
+                            while (loop.soFar() < 2_000) Thread.yield();
+                            loop.stop();
+                        });
         BenchReport report = loop.run(0, TimeUnit.HOURS.toNanos(1));
         stopper.join();
         assertEquals(5, target.most);

@@ -190,45 +190,40 @@ final class ClusterFacts {
             running.remove(id);
             listing(id, its -> its.setConnected(false).setLiveness(Liveness.LIVENESS_DEAD));
         }
-        running.forEach(
-                (id, facts) ->
-                        facts.getGroupsBuilderList()
-                                .forEach(
-                                        replica -> {
-                                            Group.Builder group = replica.getGroupBuilder();
-                                            List<String> left =
-                                                    group.getVotersList().stream()
-                                                            .filter(running::containsKey)
-                                                            .toList();
-                                            group.setLeader(
-                                                    2 * left.size() > group.getVotersCount()
-                                                            ? left.getFirst()
-                                                            : "");
-                                            group.setRole(
-                                                    group.getLeader().equals(id)
-                                                            ? Role.LEADER
-                                                            : Role.FOLLOWER);
-                                        }));
+        running.forEach((id, facts) ->
+                facts.getGroupsBuilderList()
+                        .forEach(replica -> {
+                            Group.Builder group = replica.getGroupBuilder();
+                            List<String> left =
+                                    group.getVotersList().stream()
+                                            .filter(running::containsKey)
+                                            .toList();
+                            group.setLeader(
+                                    2 * left.size() > group.getVotersCount()
+                                            ? left.getFirst()
+                                            : "");
+                            group.setRole(
+                                    group.getLeader().equals(id) ? Role.LEADER : Role.FOLLOWER);
+                        }));
         return this;
     }
 
     /** Takes a member out of group 1. Other groups and rings still name it. */
     ClusterFacts remove(String id) {
         voters.remove(id);
-        running.forEach(
-                (other, facts) -> {
-                    if (other.equals(id)) return;
-                    List<Member> left =
-                            facts.getStatus().getMembersList().stream()
-                                    .filter(its -> !its.getId().equals(id))
-                                    .toList();
-                    facts.getStatusBuilder().clearMembers().addAllMembers(left).addRemovedIds(id);
-                    replica(other, Groups.FIRST)
-                            .setLastTerm(3)
-                            .getGroupBuilder()
-                            .clearVoters()
-                            .addAllVoters(voters);
-                });
+        running.forEach((other, facts) -> {
+            if (other.equals(id)) return;
+            List<Member> left =
+                    facts.getStatus().getMembersList().stream()
+                            .filter(its -> !its.getId().equals(id))
+                            .toList();
+            facts.getStatusBuilder().clearMembers().addAllMembers(left).addRemovedIds(id);
+            replica(other, Groups.FIRST)
+                    .setLastTerm(3)
+                    .getGroupBuilder()
+                    .clearVoters()
+                    .addAllVoters(voters);
+        });
         return this;
     }
 
@@ -254,9 +249,8 @@ final class ClusterFacts {
                         .setLastTerm(2)
                         .setLastIndex(100)
                         .getMembersBuilder();
-        ids.forEach(
-                member ->
-                        members.addMembersBuilder().setId(member).setPeerAddress(member + ":7201"));
+        ids.forEach(member ->
+                members.addMembersBuilder().setId(member).setPeerAddress(member + ":7201"));
         return report;
     }
 
@@ -284,25 +278,23 @@ final class ClusterFacts {
 
     Facts facts(String... gone) {
         List<Facts.Answer> answers = new ArrayList<>();
-        running.forEach(
-                (id, facts) ->
-                        answers.add(
-                                new Facts.Answer(
-                                        Optional.of(id + ":7101"),
-                                        older.contains(id)
-                                                ? MemberFacts.newBuilder()
-                                                        .setStatus(facts.getStatus())
-                                                        .build()
-                                                : facts.setDirectory(directory).build())));
+        running.forEach((id, facts) ->
+                answers.add(
+                        new Facts.Answer(
+                                Optional.of(id + ":7101"),
+                                older.contains(id)
+                                        ? MemberFacts.newBuilder()
+                                                .setStatus(facts.getStatus())
+                                                .build()
+                                        : facts.setDirectory(directory).build())));
         List<Facts.Failure> failures =
                 ids.stream()
                         .filter(id -> !running.containsKey(id))
-                        .map(
-                                id ->
-                                        new Facts.Failure(
-                                                id + ":7101",
-                                                Facts.Failure.Kind.SILENT,
-                                                "connection refused"))
+                        .map(id ->
+                                new Facts.Failure(
+                                        id + ":7101",
+                                        Facts.Failure.Kind.SILENT,
+                                        "connection refused"))
                         .toList();
         return new Facts(
                 Instant.EPOCH,
@@ -333,13 +325,12 @@ final class ClusterFacts {
     private static String describe(Step step) {
         String losses =
                 step.losses().stream()
-                        .map(
-                                its ->
-                                        its.keyspace()
-                                                + "="
-                                                + (its.extent() == Loss.Extent.KNOWN
-                                                        ? its.changes()
-                                                        : Text.lowerCase(its.extent())))
+                        .map(its ->
+                                its.keyspace()
+                                        + "="
+                                        + (its.extent() == Loss.Extent.KNOWN
+                                                ? its.changes()
+                                                : Text.lowerCase(its.extent())))
                         .collect(Collectors.joining(" "));
         return step.actions().stream().map(ClusterFacts::describe).collect(Collectors.joining("; "))
                 + (losses.isEmpty() ? "" : " | " + losses)

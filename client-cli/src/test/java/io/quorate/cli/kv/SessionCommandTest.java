@@ -162,13 +162,12 @@ final class SessionCommandTest {
             var done = new ArrayList<Future<?>>();
             for (int i = 0; i < writers; i++) {
                 done.add(
-                        threads.submit(
-                                () -> {
-                                    for (int j = 0; j < writes; j++) {
-                                        kvctl(0, "put", "--session", file, "k", "v");
-                                        kvctl(0, "session", "show", file);
-                                    }
-                                }));
+                        threads.submit(() -> {
+                            for (int j = 0; j < writes; j++) {
+                                kvctl(0, "put", "--session", file, "k", "v");
+                                kvctl(0, "session", "show", file);
+                            }
+                        }));
             }
             for (Future<?> each : done) each.get();
         }

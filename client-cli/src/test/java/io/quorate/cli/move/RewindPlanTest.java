@@ -24,12 +24,11 @@ final class RewindPlanTest {
     /** Puts and deletes in turn, a few more than fit the memory. */
     private static final List<RewindPlan.Write> WRITES =
             LongStream.range(0, 2 * RewindPlan.MEMORY_BYTES_MAX / MIB.size() + 4)
-                    .mapToObj(
-                            i ->
-                                    new RewindPlan.Write(
-                                            Bytes.utf8("k" + i),
-                                            Optional.of(MIB).filter(_ -> i % 2 == 0),
-                                            i))
+                    .mapToObj(i ->
+                            new RewindPlan.Write(
+                                    Bytes.utf8("k" + i),
+                                    Optional.of(MIB).filter(_ -> i % 2 == 0),
+                                    i))
                     .toList();
 
     @TempDir private Path directory;

@@ -73,12 +73,10 @@ final class AdmissionControl {
     Optional<Failure> whyNot(ReplicaInput.Write write) {
         Bytes command = write.command();
         return whyNotWrite()
-                .flatMap(
-                        why ->
-                                CommandCodec.setsSites(command)
-                                                || CommandCodec.addsSigningKey(command)
-                                        ? whyNotLead()
-                                        : Optional.of(why));
+                .flatMap(why ->
+                        CommandCodec.setsSites(command) || CommandCodec.addsSigningKey(command)
+                                ? whyNotLead()
+                                : Optional.of(why));
     }
 
     private Optional<Failure> whyNotRead() {

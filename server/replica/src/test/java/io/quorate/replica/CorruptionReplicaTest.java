@@ -165,11 +165,10 @@ class CorruptionReplicaTest {
     void aCorruptStateIsNotServed() {
         ReplicaCluster cluster = cluster(3, COMPARING);
         ReplicaMember wrong = follower(cluster);
-        cluster.disturb(
-                message ->
-                        message instanceof SnapshotMessage
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof SnapshotMessage
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         goWrong(wrong);
         cluster.runUntil("a verdict", wrong::isQuarantined);
         for (ReplicaInput.ReadLevel level : ReplicaInput.ReadLevel.values()) {
@@ -191,11 +190,10 @@ class CorruptionReplicaTest {
         var cluster = new ReplicaCluster(3, limits, CorruptionReplicaTest::smallEngine);
         cluster.putUntilDone("first", "of all");
         ReplicaMember wrong = follower(cluster);
-        cluster.disturb(
-                message ->
-                        message instanceof SnapshotMessage
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof SnapshotMessage
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         goWrong(wrong);
         cluster.runUntil("a verdict", wrong::isQuarantined);
         ReplicaMember leader = cluster.leader();
@@ -245,11 +243,10 @@ class CorruptionReplicaTest {
     @Test
     void twoCorruptMembersOfThreeGetTheCorrectState() {
         ReplicaCluster cluster = cluster(3, SCRUBBING);
-        cluster.disturb(
-                message ->
-                        message instanceof SnapshotMessage
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof SnapshotMessage
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         ReplicaMember sound = cluster.leader();
         List<ReplicaMember> corrupt =
                 cluster.members().stream().filter(member -> member != sound).toList();
@@ -317,11 +314,10 @@ class CorruptionReplicaTest {
     @Test
     void aMemberThatWaitsForAStateGetsNoneDuringADivergence() {
         ReplicaCluster cluster = cluster(3, COMPARING);
-        cluster.disturb(
-                message ->
-                        message instanceof SnapshotMessage
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof SnapshotMessage
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         ReplicaMember waiting = follower(cluster);
         goWrong(waiting);
         cluster.runUntil("a verdict", waiting::isQuarantined);
@@ -343,11 +339,10 @@ class CorruptionReplicaTest {
         ReplicaCluster cluster = cluster(2, COMPARING);
         goWrong(follower(cluster));
         awaitDivergence(cluster);
-        cluster.disturb(
-                message ->
-                        message instanceof DigestMessage
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof DigestMessage
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         for (int restarts = 0; restarts < 2; restarts++) {
             cluster.runUntil("silence", () -> hasSilent(compare(cluster, cluster.leader())));
             DigestStatus status = compare(cluster, cluster.leader());
@@ -386,11 +381,10 @@ class CorruptionReplicaTest {
     @Test
     void aChangeThatLeavesTooFewHealthyStatesIsRefused() {
         ReplicaCluster cluster = cluster(3, COMPARING);
-        cluster.disturb(
-                message ->
-                        message instanceof SnapshotMessage
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof SnapshotMessage
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         ReplicaMember wrong = follower(cluster);
         goWrong(wrong);
         cluster.runUntil("a verdict", wrong::isQuarantined);

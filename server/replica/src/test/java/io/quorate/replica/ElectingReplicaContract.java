@@ -61,10 +61,8 @@ abstract class ElectingReplicaContract extends ReplicaContract {
         cluster.run(100);
         assertTrue(
                 others.stream()
-                        .anyMatch(
-                                other ->
-                                        other.status().engine().role()
-                                                == EngineStatus.Role.LEADER));
+                        .anyMatch(other ->
+                                other.status().engine().role() == EngineStatus.Role.LEADER));
     }
 
     @Test

@@ -79,14 +79,13 @@ class EngineEquivalenceTest {
                                             found,
                                             random.split(),
                                             EngineValues.memory()));
-            cluster.disturb(
-                    _ ->
-                            switch (random.nextInt(30)) {
-                                case 0 -> ReplicaCluster.Fate.LOST;
-                                case 1 -> ReplicaCluster.Fate.TWICE;
-                                case 2, 3 -> ReplicaCluster.Fate.LATE;
-                                default -> ReplicaCluster.Fate.IN_TIME;
-                            });
+            cluster.disturb(_ ->
+                    switch (random.nextInt(30)) {
+                        case 0 -> ReplicaCluster.Fate.LOST;
+                        case 1 -> ReplicaCluster.Fate.TWICE;
+                        case 2, 3 -> ReplicaCluster.Fate.LATE;
+                        default -> ReplicaCluster.Fate.IN_TIME;
+                    });
         }
 
         /** The responses, and then the rows of every member. */

@@ -79,16 +79,15 @@ final class HealthyLeaderTest {
     @ParameterizedTest
     @EnumSource
     void aTransferToAnUnhealthyMemberFailsWithTheReason(EngineKind kind) {
-        TROUBLES.forEach(
-                (health, trouble) -> {
-                    ReplicaCluster cluster = cluster(kind);
-                    ReplicaMember unfit = followers(cluster).getFirst();
-                    unfit.post(trouble);
-                    cluster.run(10_000);
-                    assertEquals(
-                            Optional.of(new Failure.UnhealthyTransferee(unfit.id(), health)),
-                            transfer(cluster, Optional.of(unfit.id())).failure());
-                });
+        TROUBLES.forEach((health, trouble) -> {
+            ReplicaCluster cluster = cluster(kind);
+            ReplicaMember unfit = followers(cluster).getFirst();
+            unfit.post(trouble);
+            cluster.run(10_000);
+            assertEquals(
+                    Optional.of(new Failure.UnhealthyTransferee(unfit.id(), health)),
+                    transfer(cluster, Optional.of(unfit.id())).failure());
+        });
     }
 
     @ParameterizedTest
@@ -189,11 +188,10 @@ final class HealthyLeaderTest {
         ReplicaCluster cluster =
                 new ReplicaCluster(3, ReplicaLimits.defaults(), engines(EngineKind.RAFT));
         List<PeerMessage> reports = new ArrayList<>();
-        cluster.disturb(
-                message -> {
-                    if (message instanceof ReplicaHealth.Report) reports.add(message);
-                    return ReplicaCluster.Fate.IN_TIME;
-                });
+        cluster.disturb(message -> {
+            if (message instanceof ReplicaHealth.Report) reports.add(message);
+            return ReplicaCluster.Fate.IN_TIME;
+        });
         ReplicaMember full = followers(cluster).getFirst();
         for (ReplicaMember peer : cluster.members()) {
             full.post(new ReplicaInput.PeerConnected(peer.id(), 1, ClusterVersion.WITH_GROUPS));

@@ -102,11 +102,10 @@ final class IdleReplicaTest {
         ReplicaCluster cluster = idle();
         long before = cluster.leader().status().appliedIndex();
         var wishes = new AtomicInteger();
-        cluster.disturb(
-                message ->
-                        message instanceof DigestMessage && wishes.getAndIncrement() == 0
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof DigestMessage && wishes.getAndIncrement() == 0
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         assertEquals(before + 1, compare(cluster, follower(cluster)).reports().index());
     }
 

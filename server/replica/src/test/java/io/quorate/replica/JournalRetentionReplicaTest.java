@@ -39,14 +39,13 @@ class JournalRetentionReplicaTest {
         ReplicaCluster cluster = cluster(60_000);
         ReplicaMember late = leaveBehind(cluster);
         boolean[] isHeldUp = {true};
-        cluster.disturb(
-                message ->
-                        isHeldUp[0]
-                                        && message instanceof AppendEntries next
-                                        && !next.entries().isEmpty()
-                                        && next.prevLog().index() == installedIndex(late)
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                isHeldUp[0]
+                                && message instanceof AppendEntries next
+                                && !next.entries().isEmpty()
+                                && next.prevLog().index() == installedIndex(late)
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         late.start();
         cluster.runUntil("an offer", () -> !late.snapshotEvents().isEmpty());
         write(cluster, "b", 100);

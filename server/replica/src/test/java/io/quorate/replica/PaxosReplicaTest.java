@@ -44,11 +44,10 @@ final class PaxosReplicaTest extends ElectingReplicaContract {
         cluster.putUntilDone("warm", "up");
         ReplicaMember deposed = cluster.leader();
         long round = deposed.status().engine().round();
-        cluster.disturb(
-                message ->
-                        message instanceof Accepted it && it.round() == round
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof Accepted it && it.round() == round
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         RecordedWrite write = cluster.put(deposed, "k", "v");
         cluster.runUntil("an answer", write::isComplete);
         assertEquals(Optional.of(new Outcome.Put(2)), write.outcome());

@@ -78,13 +78,12 @@ final class RaftReplicaTest extends ElectingReplicaContract {
         ReplicaMember leader = cluster.leader();
         cluster.putUntilDone("warm", "up");
         long term = leader.status().engine().round();
-        cluster.disturb(
-                message ->
-                        message instanceof RaftMessage.AppendEntries append
-                                        && append.term() == term
-                                        && !append.entries().isEmpty()
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof RaftMessage.AppendEntries append
+                                && append.term() == term
+                                && !append.entries().isEmpty()
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         cluster.put(leader, "k", "v");
 
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, leader));
@@ -97,11 +96,10 @@ final class RaftReplicaTest extends ElectingReplicaContract {
         ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember full = cluster.leader();
         cluster.putUntilDone("warm", "up");
-        cluster.disturb(
-                message ->
-                        message instanceof RaftMessage.TimeoutNow
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof RaftMessage.TimeoutNow
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         full.post(new ReplicaInput.JournalSpace(false));
 
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, full));
@@ -234,11 +232,10 @@ final class RaftReplicaTest extends ElectingReplicaContract {
         ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         cluster.putUntilDone("warm", "up");
         cluster.setTimeoutSlack(2_000);
-        cluster.disturb(
-                message ->
-                        message instanceof RaftMessage.TimeoutNow
-                                ? ReplicaCluster.Fate.LOST
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof RaftMessage.TimeoutNow
+                        ? ReplicaCluster.Fate.LOST
+                        : ReplicaCluster.Fate.IN_TIME);
         var transfer = new RecordedChange();
         cluster.leader().post(new ReplicaInput.Transfer(Optional.empty(), transfer));
         cluster.run(2_000);

@@ -190,9 +190,8 @@ final class ReplicaCluster {
                 "the version",
                 () ->
                         members.stream()
-                                .allMatch(
-                                        member ->
-                                                member.clusterVersion() == ClusterVersion.NEWEST));
+                                .allMatch(member ->
+                                        member.clusterVersion() == ClusterVersion.NEWEST));
     }
 
     /** Submits a write to a member and returns the record of its result. */

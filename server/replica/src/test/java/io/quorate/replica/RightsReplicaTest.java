@@ -85,9 +85,8 @@ final class RightsReplicaTest {
                 () ->
                         cluster.members().stream()
                                 .filter(ReplicaMember::isUp)
-                                .allMatch(
-                                        member ->
-                                                member.accounts().version() == accounts.version()));
+                                .allMatch(member ->
+                                        member.accounts().version() == accounts.version()));
     }
 
     private static RecordedWrite post(ReplicaMember member, Command command) {

@@ -63,11 +63,10 @@ final class SessionReplicaTest {
         cluster.settle();
         List<String> messages = new ArrayList<>();
         ReplicaMember follower = followerOf(cluster);
-        cluster.disturb(
-                message -> {
-                    messages.add(message.toString());
-                    return ReplicaCluster.Fate.IN_TIME;
-                });
+        cluster.disturb(message -> {
+            messages.add(message.toString());
+            return ReplicaCluster.Fate.IN_TIME;
+        });
         for (int i = 0; i < 500; i++) {
             what.accept(follower);
             cluster.step();
@@ -151,11 +150,10 @@ final class SessionReplicaTest {
         cluster.putUntilDone("k", "v");
         cluster.settle();
         ReplicaMember follower = followerOf(cluster);
-        cluster.disturb(
-                message -> {
-                    if (message.getClass().getSimpleName().equals("ReadIndex")) sent.add(message);
-                    return ReplicaCluster.Fate.IN_TIME;
-                });
+        cluster.disturb(message -> {
+            if (message.getClass().getSimpleName().equals("ReadIndex")) sent.add(message);
+            return ReplicaCluster.Fate.IN_TIME;
+        });
         RecordedRead first = bounded(follower, 50);
         cluster.runUntil("an answer", first::isComplete);
         assertEquals(1, sent.size());

@@ -269,16 +269,15 @@ class SnapshotReplicaTest {
             var random = new SplittableRandom(seed);
             ReplicaCluster cluster = cluster(10_000_000);
             ReplicaMember late = leaveBehind(cluster);
-            cluster.disturb(
-                    message ->
-                            message instanceof SnapshotMessage
-                                    ? switch (random.nextInt(10)) {
-                                        case 0, 1 -> ReplicaCluster.Fate.LOST;
-                                        case 2 -> ReplicaCluster.Fate.TWICE;
-                                        case 3, 4 -> ReplicaCluster.Fate.LATE;
-                                        default -> ReplicaCluster.Fate.IN_TIME;
-                                    }
-                                    : ReplicaCluster.Fate.IN_TIME);
+            cluster.disturb(message ->
+                    message instanceof SnapshotMessage
+                            ? switch (random.nextInt(10)) {
+                                case 0, 1 -> ReplicaCluster.Fate.LOST;
+                                case 2 -> ReplicaCluster.Fate.TWICE;
+                                case 3, 4 -> ReplicaCluster.Fate.LATE;
+                                default -> ReplicaCluster.Fate.IN_TIME;
+                            }
+                            : ReplicaCluster.Fate.IN_TIME);
             late.start();
             cluster.runUntil("an install with seed " + seed, () -> installed(late) > 0);
             assertEqualStates(cluster, "first", "a0", "a599");
@@ -291,11 +290,10 @@ class SnapshotReplicaTest {
         ReplicaCluster cluster = cluster(10_000_000);
         ReplicaMember late = leaveBehind(cluster);
         int[] chunks = {0};
-        cluster.disturb(
-                message ->
-                        message instanceof SnapshotMessage.Chunk && ++chunks[0] % 3 == 0
-                                ? ReplicaCluster.Fate.DAMAGED
-                                : ReplicaCluster.Fate.IN_TIME);
+        cluster.disturb(message ->
+                message instanceof SnapshotMessage.Chunk && ++chunks[0] % 3 == 0
+                        ? ReplicaCluster.Fate.DAMAGED
+                        : ReplicaCluster.Fate.IN_TIME);
         late.start();
         cluster.runUntil("an install", () -> installed(late) > 0);
         assertEqualStates(cluster, "first", "a599");

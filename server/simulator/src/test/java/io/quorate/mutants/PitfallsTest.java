@@ -72,10 +72,9 @@ class PitfallsTest {
         assertEquals(
                 LongStream.rangeClosed(1, PITFALLS).boxed().toList(), List.copyOf(rows.keySet()));
         List<Long> open = new ArrayList<>();
-        rows.forEach(
-                (number, held) -> {
-                    if (names(held).isEmpty()) open.add(number);
-                });
+        rows.forEach((number, held) -> {
+            if (names(held).isEmpty()) open.add(number);
+        });
         assertEquals(List.of(), open);
     }
 

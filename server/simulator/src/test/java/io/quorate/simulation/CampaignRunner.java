@@ -58,11 +58,10 @@ final class CampaignRunner {
         assertEquals(
                 List.of(),
                 result.failures().stream()
-                        .map(
-                                failed ->
-                                        failed.getMessage()
-                                                + "; "
-                                                + SeedReplay.command(engine, failed.seed()))
+                        .map(failed ->
+                                failed.getMessage()
+                                        + "; "
+                                        + SeedReplay.command(engine, failed.seed()))
                         .toList());
         return result.counts();
     }

@@ -72,10 +72,8 @@ final class DivergencePhase {
         return !host.isLost()
                 && host.replica(group.id())
                         .filter(its -> its.state().clusterVersion() == ClusterVersion.NEWEST)
-                        .filter(
-                                its ->
-                                        its.state().digestVerdict()
-                                                instanceof DigestVerdict.Consistent)
+                        .filter(its ->
+                                its.state().digestVerdict() instanceof DigestVerdict.Consistent)
                         .isPresent();
     }
 

@@ -198,27 +198,22 @@ final class FinalPhase {
         host.start();
         if (host.isLost()) return;
         commitIndexes(host)
-                .forEach(
-                        (group, index) ->
-                                InvariantViolation.require(
-                                        index >= known.getOrDefault(group, 0L),
-                                        "%s falls back to %d in %s, from %s",
-                                        host.id(),
-                                        index,
-                                        group,
-                                        known));
+                .forEach((group, index) ->
+                        InvariantViolation.require(
+                                index >= known.getOrDefault(group, 0L),
+                                "%s falls back to %d in %s, from %s",
+                                host.id(),
+                                index,
+                                group,
+                                known));
     }
 
     private Map<GroupId, Long> commitIndexes(SimulatedHost host) {
         Map<GroupId, Long> indexes = new TreeMap<>();
-        each(
-                group ->
-                        host.replica(group.id())
-                                .ifPresent(
-                                        its ->
-                                                indexes.put(
-                                                        group.id(),
-                                                        its.engine().view().commitIndex())));
+        each(group ->
+                host.replica(group.id())
+                        .ifPresent(
+                                its -> indexes.put(group.id(), its.engine().view().commitIndex())));
         return indexes;
     }
 
@@ -262,14 +257,11 @@ final class FinalPhase {
     /** A placed group may live on none of these hosts. */
     private boolean isOnAny(List<SimulatedHost> hosts, SimulatedGroup group) {
         return groups.directory().current().replicasOf(group.id()).stream()
-                .allMatch(
-                        set ->
-                                hosts.stream()
-                                        .anyMatch(
-                                                host ->
-                                                        set.replicas().contains(host.id())
-                                                                || host.replica(group.id())
-                                                                        .isPresent()));
+                .allMatch(set ->
+                        hosts.stream()
+                                .anyMatch(host ->
+                                        set.replicas().contains(host.id())
+                                                || host.replica(group.id()).isPresent()));
     }
 
     private static List<String> names(List<SimulatedHost> hosts) {
@@ -296,14 +288,13 @@ final class FinalPhase {
         return members().ids().stream()
                 .map(cluster::host)
                 .filter(host -> !host.isGone())
-                .allMatch(
-                        host ->
-                                host.isUp()
-                                        && host.process()
-                                                .orElseThrow()
-                                                .hosting()
-                                                .held()
-                                                .equals(groupsOf(host)));
+                .allMatch(host ->
+                        host.isUp()
+                                && host.process()
+                                        .orElseThrow()
+                                        .hosting()
+                                        .held()
+                                        .equals(groupsOf(host)));
     }
 
     private Set<GroupId> groupsOf(SimulatedHost host) {

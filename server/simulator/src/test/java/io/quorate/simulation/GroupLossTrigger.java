@@ -68,11 +68,10 @@ record GroupLossTrigger(SimulatedGroups groups, SimulatedCluster cluster) {
 
     private Optional<GroupId> halfCommitted() {
         return sets().keySet().stream()
-                .filter(
-                        group ->
-                                states(group)
-                                        .flatMap(state -> state.txns().coordinated().stream())
-                                        .anyMatch(this::isHalfCommitted))
+                .filter(group ->
+                        states(group)
+                                .flatMap(state -> state.txns().coordinated().stream())
+                                .anyMatch(this::isHalfCommitted))
                 .findFirst();
     }
 
@@ -87,11 +86,10 @@ record GroupLossTrigger(SimulatedGroups groups, SimulatedCluster cluster) {
 
     private boolean hasFinished(GroupId group, TxnId id) {
         return states(group)
-                .anyMatch(
-                        state ->
-                                state.txns().hasReleased(id)
-                                        || state.txns().part(id).orElse(null)
-                                                instanceof PartState.Finished);
+                .anyMatch(state ->
+                        state.txns().hasReleased(id)
+                                || state.txns().part(id).orElse(null)
+                                        instanceof PartState.Finished);
     }
 
     /** Moves a replica of the oldest placed group, and runs until the target has opened it. */
@@ -100,12 +98,11 @@ record GroupLossTrigger(SimulatedGroups groups, SimulatedCluster cluster) {
         if (oldest.isEmpty()) return oldest;
         GroupId group = oldest.get();
         var retries = new RetryTimer(world(), RETRY_NANOS);
-        runUntil(
-                () -> {
-                    if (retries.tryAcquire() && sets().containsKey(group))
-                        proposeMove(group, sets().get(group));
-                    return hasEmptyReplica(group);
-                });
+        runUntil(() -> {
+            if (retries.tryAcquire() && sets().containsKey(group))
+                proposeMove(group, sets().get(group));
+            return hasEmptyReplica(group);
+        });
         if (hasEmptyReplica(group)) world().hit(Situation.LOST_GROUP_HAD_AN_EMPTY_REPLICA);
         return oldest;
     }
@@ -123,12 +120,11 @@ record GroupLossTrigger(SimulatedGroups groups, SimulatedCluster cluster) {
                             ReplicaMove.Reason.OPERATOR);
             if (target.isUp())
                 cluster.hosts()
-                        .forEach(
-                                host ->
-                                        host.propose(
-                                                GroupId.FIRST,
-                                                new Command.ChangePlacement(move),
-                                                () -> {}));
+                        .forEach(host ->
+                                host.propose(
+                                        GroupId.FIRST,
+                                        new Command.ChangePlacement(move),
+                                        () -> {}));
         }
     }
 
@@ -136,11 +132,10 @@ record GroupLossTrigger(SimulatedGroups groups, SimulatedCluster cluster) {
         return Optional.ofNullable(sets().get(group))
                 .flatMap(ReplicaSet::move)
                 .flatMap(ReplicaMove::added)
-                .flatMap(
-                        added ->
-                                cluster.host(added.node())
-                                        .replica(group)
-                                        .filter(its -> its.id().equals(added)))
+                .flatMap(added ->
+                        cluster.host(added.node())
+                                .replica(group)
+                                .filter(its -> its.id().equals(added)))
                 .filter(replica -> replica.state().applied().index() == 0)
                 .isPresent();
     }

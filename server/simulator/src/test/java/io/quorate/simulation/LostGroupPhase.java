@@ -54,13 +54,8 @@ final class LostGroupPhase {
                 "a promoted directory",
                 () ->
                         hosts.stream()
-                                .allMatch(
-                                        host ->
-                                                host.storage()
-                                                        .roster()
-                                                        .sites()
-                                                        .firstEpoch()
-                                                        .isPresent()));
+                                .allMatch(host ->
+                                        host.storage().roster().sites().firstEpoch().isPresent()));
         Set<GroupId> kept = check.plan().orElseThrow().sources().keySet();
         List<KeyspaceLocation> gone =
                 directory().locations().stream()

@@ -28,10 +28,9 @@ final class NightlyCampaign {
                 counts.computeIfAbsent(scenario, _ -> new CoverageCounts())
                         .add(CampaignRunner.runWithoutFailure(scenario, first, SEEDS_PER_TURN));
         }
-        counts.forEach(
-                (scenario, met) ->
-                        System.out.printf(
-                                "%s: %d runs, which never met %s%n",
-                                scenario.word(), met.seeds(), scenario.missedBy(met)));
+        counts.forEach((scenario, met) ->
+                System.out.printf(
+                        "%s: %d runs, which never met %s%n",
+                        scenario.word(), met.seeds(), scenario.missedBy(met)));
     }
 }

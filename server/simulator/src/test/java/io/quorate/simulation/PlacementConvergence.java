@@ -85,17 +85,16 @@ final class PlacementConvergence {
         var text = new StringBuilder();
         for (KeyspaceLocation location : groups.directory().now())
             location.placed()
-                    .ifPresent(
-                            set ->
-                                    text.append(
-                                            "\n"
-                                                    + location.group()
-                                                    + " "
-                                                    + set
-                                                    + "\n  "
-                                                    + groups.of(location.group())
-                                                            .memberships()
-                                                            .committedMembers()));
+                    .ifPresent(set ->
+                            text.append(
+                                    "\n"
+                                            + location.group()
+                                            + " "
+                                            + set
+                                            + "\n  "
+                                            + groups.of(location.group())
+                                                    .memberships()
+                                                    .committedMembers()));
         groups.directory()
                 .current()
                 .rings()
@@ -150,23 +149,17 @@ final class PlacementConvergence {
     private void requireCopies(GroupId group, ReplicaSet set) {
         Map<String, List<NodeId>> sites = sites();
         String primary = primarySite();
-        sites.forEach(
-                (site, nodes) -> {
-                    SortedSet<NodeId> held = set.nodes();
-                    held.removeIf(
-                            node ->
-                                    members.ids().contains(node)
-                                            ? !nodes.contains(node)
-                                            : !site.equals(primary));
-                    requireCopies(
-                            group,
-                            set,
-                            held,
-                            new TreeSet<>(nodes),
-                            site.equals(primary)
-                                    ? set.copies()
-                                    : Math.min(set.copies(), nodes.size()));
-                });
+        sites.forEach((site, nodes) -> {
+            SortedSet<NodeId> held = set.nodes();
+            held.removeIf(node ->
+                    members.ids().contains(node) ? !nodes.contains(node) : !site.equals(primary));
+            requireCopies(
+                    group,
+                    set,
+                    held,
+                    new TreeSet<>(nodes),
+                    site.equals(primary) ? set.copies() : Math.min(set.copies(), nodes.size()));
+        });
         SortedSet<NodeId> inPrimary = among(set.nodes(), sites.get(primary));
         InvariantViolation.require(
                 inPrimary.size() != set.copies() || inPrimary.equals(NodeId.nodesOf(set.voters())),
@@ -205,14 +198,13 @@ final class PlacementConvergence {
         String primary = primarySite();
         boolean isPlaced =
                 ring.replicas().stream()
-                        .allMatch(
-                                node ->
-                                        groups.siteOf(node).equals(primary)
-                                                && !groups.directory()
-                                                        .current()
-                                                        .placement()
-                                                        .draining()
-                                                        .contains(node));
+                        .allMatch(node ->
+                                groups.siteOf(node).equals(primary)
+                                        && !groups.directory()
+                                                .current()
+                                                .placement()
+                                                .draining()
+                                                .contains(node));
         InvariantViolation.require(
                 (isPlaced && ring.replicas().size() >= ring.settings().copies())
                         || ring.isChanging()

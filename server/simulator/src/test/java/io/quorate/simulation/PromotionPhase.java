@@ -264,10 +264,8 @@ final class PromotionPhase {
         standbys.forEach(host -> views.add(host.storage().roster().sites()));
         Predicate<NodeId> takesPart = node -> takesPart(site, node);
         return views.stream()
-                        .allMatch(
-                                view ->
-                                        view.members(site).isEmpty()
-                                                || view.isMajority(site, takesPart))
+                        .allMatch(view ->
+                                view.members(site).isEmpty() || view.isMajority(site, takesPart))
                 && standbys.stream().map(SimulatedHost::id).anyMatch(takesPart);
     }
 
@@ -389,11 +387,10 @@ final class PromotionPhase {
         return placed.flatMap(ReplicaSet::move).isEmpty()
                 && states.size() == placed.map(set -> set.replicas().size()).orElse(hosts.size())
                 && states.stream()
-                        .allMatch(
-                                its ->
-                                        its.epoch() == check.epoch()
-                                                && its.txns().isIdle()
-                                                && its.digest().equals(states.getFirst().digest()));
+                        .allMatch(its ->
+                                its.epoch() == check.epoch()
+                                        && its.txns().isIdle()
+                                        && its.digest().equals(states.getFirst().digest()));
     }
 
     /**
@@ -408,10 +405,9 @@ final class PromotionPhase {
         BooleanSupplier areFenced =
                 () ->
                         old.stream()
-                                .allMatch(
-                                        host ->
-                                                host.storage().promotion().plan().isPresent()
-                                                        || !knowsAny(host, chosen));
+                                .allMatch(host ->
+                                        host.storage().promotion().plan().isPresent()
+                                                || !knowsAny(host, chosen));
         waiter.until("an old site that is fenced", areFenced);
         isFenced = others.stream().allMatch(host -> host.storage().promotion().plan().isPresent());
         if (isFenced) world.hit(Situation.OLD_SITE_FENCED);
@@ -423,11 +419,10 @@ final class PromotionPhase {
     private static boolean knowsAny(SimulatedHost host, PromotionPlan chosen) {
         return host.replica(GroupId.FIRST)
                 .map(its -> its.engine().view().members())
-                .filter(
-                        members ->
-                                members.find(host.id()).isPresent()
-                                        && members.ids().stream().anyMatch(chosen::includes)
-                                        && host.storage().roster().sites().areSeveral())
+                .filter(members ->
+                        members.find(host.id()).isPresent()
+                                && members.ids().stream().anyMatch(chosen::includes)
+                                && host.storage().roster().sites().areSeveral())
                 .isPresent();
     }
 
@@ -451,11 +446,8 @@ final class PromotionPhase {
                 "a new member at the promoted site",
                 () -> {
                     if (retries.tryAcquire())
-                        members.forEach(
-                                host ->
-                                        host.ask(
-                                                GroupId.FIRST,
-                                                new ReplicaInput.Change(change, ignored)));
+                        members.forEach(host ->
+                                host.ask(GroupId.FIRST, new ReplicaInput.Change(change, ignored)));
                     return state(added.get(), GroupId.FIRST)
                             .flatMap(KeyValueMachine::members)
                             .flatMap(its -> its.find(id))

@@ -20,11 +20,10 @@ final class QuickSimulationTest {
         assertEquals(
                 List.of(),
                 CampaignRunner.run(engine, 1, SEEDS, 1).failures().stream()
-                        .map(
-                                failed ->
-                                        failed.getMessage()
-                                                + "; "
-                                                + SeedReplay.command(engine, failed.seed()))
+                        .map(failed ->
+                                failed.getMessage()
+                                        + "; "
+                                        + SeedReplay.command(engine, failed.seed()))
                         .toList());
     }
 }

@@ -85,10 +85,8 @@ final class ReturningClients {
                 () ->
                         hosts.stream()
                                 .flatMap(host -> host.replica(GroupId.FIRST).stream())
-                                .allMatch(
-                                        its ->
-                                                its.state().jumps().watchableFrom(lost + 1)
-                                                        > lost + 1));
+                                .allMatch(its ->
+                                        its.state().jumps().watchableFrom(lost + 1) > lost + 1));
         world.hit(Situation.FAILOVER_REFUSED_A_LOST_REVISION);
     }
 
@@ -115,11 +113,10 @@ final class ReturningClients {
     private List<Long> lastIndexes(Class<? extends Command> kind, long after) {
         List<Long> indexes = new ArrayList<>();
         old.commands()
-                .forEach(
-                        (id, command) -> {
-                            if (id.index() > after && kind.isInstance(command))
-                                indexes.addFirst(id.index());
-                        });
+                .forEach((id, command) -> {
+                    if (id.index() > after && kind.isInstance(command))
+                        indexes.addFirst(id.index());
+                });
         return indexes.subList(0, Math.min(EACH_MAX, indexes.size()));
     }
 

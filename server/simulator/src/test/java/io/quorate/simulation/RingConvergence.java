@@ -118,12 +118,11 @@ final class RingConvergence {
             overruleNanos += OVERRULE_NANOS;
             ring.world().hit(Situation.RING_OVERRULED);
             cluster.leader()
-                    .ifPresent(
-                            leader ->
-                                    ring.giveUp(
-                                            leader,
-                                            checks.ring(),
-                                            id -> replica(cluster.host(id)).isEmpty()));
+                    .ifPresent(leader ->
+                            ring.giveUp(
+                                    leader,
+                                    checks.ring(),
+                                    id -> replica(cluster.host(id)).isEmpty()));
         }
         return checks.hasSettled() && hasMoved();
     }

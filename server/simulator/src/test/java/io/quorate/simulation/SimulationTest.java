@@ -86,11 +86,10 @@ final class SimulationTest {
         assertEquals(
                 List.of(),
                 result.failures().stream()
-                        .map(
-                                failed ->
-                                        failed.getMessage()
-                                                + "; "
-                                                + SeedReplay.command(engine, failed.seed()))
+                        .map(failed ->
+                                failed.getMessage()
+                                        + "; "
+                                        + SeedReplay.command(engine, failed.seed()))
                         .toList());
     }
 

@@ -99,10 +99,8 @@ public final class SoleSurvivorPhase {
     private boolean canSurvive(SimulatedHost host) {
         return !host.isLost()
                 && status(host, groups.first())
-                        .filter(
-                                its ->
-                                        its.lastIndex() > 0
-                                                && its.members().find(host.id()).isPresent())
+                        .filter(its ->
+                                its.lastIndex() > 0 && its.members().find(host.id()).isPresent())
                         .isPresent()
                 && world.history().applied() > 0
                 && !groups.first().memberships().isCommittedAsRemoved(host.id())
@@ -243,12 +241,11 @@ public final class SoleSurvivorPhase {
         var records = new SoleSurvivorRecords();
         for (SimulatedGroup group : groups.all()) {
             survivor.replica(group.id())
-                    .ifPresent(
-                            its ->
-                                    records.add(
-                                            group.id(),
-                                            group.world().invariants().kind(),
-                                            its.recovered()));
+                    .ifPresent(its ->
+                            records.add(
+                                    group.id(),
+                                    group.world().invariants().kind(),
+                                    its.recovered()));
         }
         long epoch = survivor.replica(GroupId.FIRST).orElseThrow().state().epoch();
         records.write(survivor.id(), epoch, survivor.process().orElseThrow().journal().files());
@@ -276,10 +273,9 @@ public final class SoleSurvivorPhase {
                 () ->
                         first.accounts().version() == 0
                                 || survivor.replica(group.id()).stream()
-                                        .allMatch(
-                                                its ->
-                                                        its.state().accounts().version()
-                                                                == first.accounts().version()));
+                                        .allMatch(its ->
+                                                its.state().accounts().version()
+                                                        == first.accounts().version()));
     }
 
     /** A replica that serves gives up the others by itself. Any other node needs the operator. */

@@ -70,19 +70,18 @@ public final class StateThread implements StateWorker.TaskRunner {
     @Override
     public void post(StateWorker.Cost cost, StateWorker.Task piece) {
         if (isStopping) return;
-        thread.execute(
-                () -> {
-                    if (isStopping) return;
-                    try {
-                        piece.run();
-                    } catch (RejectedExecutionException rejected) {
-                        // During shutdown, the executor that receives the task's result may have
-                        // stopped, so a rejection is not fatal.
-                        if (!isStopping) fatal.accept(rejected);
-                    } catch (IOException | RuntimeException | Error broken) {
-                        fatal.accept(broken);
-                    }
-                });
+        thread.execute(() -> {
+            if (isStopping) return;
+            try {
+                piece.run();
+            } catch (RejectedExecutionException rejected) {
+                // During shutdown, the executor that receives the task's result may have
+                // stopped, so a rejection is not fatal.
+                if (!isStopping) fatal.accept(rejected);
+            } catch (IOException | RuntimeException | Error broken) {
+                fatal.accept(broken);
+            }
+        });
     }
 
     @Override

@@ -77,11 +77,8 @@ record ConsoleRoutes(Console console, OriginPolicy hosts, AccessCheck access) {
         files.put("/console/console.css", file("console.css", STYLE));
         Pattern.compile("\\s+")
                 .splitAsStream(SCRIPTS)
-                .forEach(
-                        name ->
-                                files.put(
-                                        "/console/%s.js".formatted(name),
-                                        file(name + ".js", SCRIPT)));
+                .forEach(name ->
+                        files.put("/console/%s.js".formatted(name), file(name + ".js", SCRIPT)));
         return Map.copyOf(files);
     }
 

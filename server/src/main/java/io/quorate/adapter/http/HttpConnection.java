@@ -119,11 +119,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         var response = reply.encoded();
         HttpUtil.setKeepAlive(response, request.keepAlive());
         context.writeAndFlush(response)
-                .addListener(
-                        written -> {
-                            if (written.isSuccess() && request.keepAlive()) proceed(context);
-                            else context.close();
-                        });
+                .addListener(written -> {
+                    if (written.isSuccess() && request.keepAlive()) proceed(context);
+                    else context.close();
+                });
     }
 
     /** Starts the next request. For backpressure, runs only after the previous response is sent. */

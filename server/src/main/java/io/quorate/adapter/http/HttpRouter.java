@@ -172,9 +172,8 @@ final class HttpRouter {
     CompletionStage<Optional<HttpReply>> refusalOfStream(Request request) {
         if (!access.areUsersOn()) return CompletableFuture.completedStage(Optional.empty());
         return access.admit(request.visitor(), Authority.Permission.OBSERVE, ConsoleRoutes.STREAM)
-                .handle(
-                        (_, failure) ->
-                                Optional.ofNullable(failure).map(AccessCheck::failureReply));
+                .handle((_, failure) ->
+                        Optional.ofNullable(failure).map(AccessCheck::failureReply));
     }
 
     /** Whether this is a valid request for the event stream, from an allowed origin. */

@@ -104,11 +104,10 @@ public final class NodeLoop implements Mailboxes {
 
     /** Starts the replicas. After each pass, calls {@code afterEach} with the current time. */
     public void start(LongConsumer afterEach) {
-        run(
-                () -> {
-                    afterPass = afterEach;
-                    pass();
-                });
+        run(() -> {
+            afterPass = afterEach;
+            pass();
+        });
     }
 
     /**
@@ -155,11 +154,10 @@ public final class NodeLoop implements Mailboxes {
     /** Runs a task on the loop, while no replica runs. Drops the task if the loop has ended. */
     public void run(Runnable task) {
         try {
-            loop.execute(
-                    () -> {
-                        guard(task);
-                        schedulePass();
-                    });
+            loop.execute(() -> {
+                guard(task);
+                schedulePass();
+            });
         } catch (RejectedExecutionException ended) {
             if (!loop.isShuttingDown()) throw ended;
         }

@@ -54,11 +54,10 @@ public final class KeyspaceMetrics {
     /** The calls of a keyspace; empty if none has selected it here. */
     public Optional<LoadStats> calls(String keyspace) {
         return Optional.ofNullable(tenants.get(keyspace))
-                .map(
-                        tenant ->
-                                LoadStats.of(
-                                        (long) (tenant.succeeded.count() + tenant.failed.count()),
-                                        tenant.duration));
+                .map(tenant ->
+                        LoadStats.of(
+                                (long) (tenant.succeeded.count() + tenant.failed.count()),
+                                tenant.duration));
     }
 
     /** Removes the series of deleted keyspaces. */

@@ -328,10 +328,9 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         private Stream<SstFileMetaData> filesOverlapping(GarbageScan.Usage range) {
-            return files().filter(
-                            file ->
-                                    !isBefore(file.largestKey(), range.from())
-                                            && !isBefore(range.to(), file.smallestKey()));
+            return files().filter(file ->
+                    !isBefore(file.largestKey(), range.from())
+                            && !isBefore(range.to(), file.smallestKey()));
         }
 
         private Stream<SstFileMetaData> files() {

@@ -82,10 +82,9 @@ final class Handshaker implements AutoCloseable {
      */
     private void execute(Channel connection, Runnable task) {
         try {
-            thread.execute(
-                    () -> {
-                        if (connection.isOpen()) task.run();
-                    });
+            thread.execute(() -> {
+                if (connection.isOpen()) task.run();
+            });
         } catch (RejectedExecutionException _) {
             close(connection); // The node is stopping.
         }

@@ -58,11 +58,10 @@ public final class TlsDialler {
         Channel connection = context.channel();
         Future<Optional<Identity>> result =
                 tls.begin(context, TrustedCas.Usage.CLIENT, List.of(Protocol.HTTP_2), _ -> {});
-        result.addListener(
-                done -> {
-                    if (done.isSuccess()) requireNode(connection, result.getNow(), node);
-                    else fail(connection, done.cause());
-                });
+        result.addListener(done -> {
+            if (done.isSuccess()) requireNode(connection, result.getNow(), node);
+            else fail(connection, done.cause());
+        });
     }
 
     private void requireNode(

@@ -147,11 +147,10 @@ public final class TlsPort {
             Handshaker tls = handshaker.get();
             Future<Optional<Identity>> result =
                     tls.begin(context, Usage.SERVER, port.protocols(), this::configure);
-            result.addListener(
-                    done -> {
-                        if (done.isSuccess()) admit(context, result.getNow());
-                        else refuse(context, done.cause());
-                    });
+            result.addListener(done -> {
+                if (done.isSuccess()) admit(context, result.getNow());
+                else refuse(context, done.cause());
+            });
             return true;
         }
 

@@ -65,12 +65,10 @@ final class VerifiedConnections {
      */
     void verifyAll(TlsContext current) {
         Instant now = Instant.now();
-        open.forEach(
-                (connection, proof) -> {
-                    boolean hasExpired = now.isAfter(TrustedCas.expiry(proof.chain()));
-                    if (hasExpired || !proof.by().equals(current))
-                        verify(connection, proof, current);
-                });
+        open.forEach((connection, proof) -> {
+            boolean hasExpired = now.isAfter(TrustedCas.expiry(proof.chain()));
+            if (hasExpired || !proof.by().equals(current)) verify(connection, proof, current);
+        });
     }
 
     private void verify(Channel connection, Proof proof, TlsContext current) {

@@ -106,11 +106,10 @@ public final class FailureDetector {
 
     /** Feeds one input to SWIM, and executes the resulting effects. */
     public void step(SwimInput input) {
-        guard.execute(
-                () -> {
-                    swim.step(System.nanoTime(), input).forEach(this::execute);
-                    wakeAt(swim.wakeNanos());
-                });
+        guard.execute(() -> {
+            swim.step(System.nanoTime(), input).forEach(this::execute);
+            wakeAt(swim.wakeNanos());
+        });
     }
 
     private void execute(SwimEffect effect) {

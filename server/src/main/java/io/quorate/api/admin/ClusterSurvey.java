@@ -90,15 +90,14 @@ final class ClusterSurvey {
                 .flatMap(response -> find(response.getValue(), id).stream())
                 .filter(group -> group.getVotersCount() > 0)
                 .max(Comparator.comparingLong(Group::getAppliedIndex))
-                .map(
-                        best ->
-                                new GroupAvailability(
-                                        ids(best.getVotersList()),
-                                        ids(best.getJointVotersList()),
-                                        best.getWriteQuorum(),
-                                        hasLeader,
-                                        up,
-                                        caughtUp));
+                .map(best ->
+                        new GroupAvailability(
+                                ids(best.getVotersList()),
+                                ids(best.getJointVotersList()),
+                                best.getWriteQuorum(),
+                                hasLeader,
+                                up,
+                                caughtUp));
     }
 
     /**

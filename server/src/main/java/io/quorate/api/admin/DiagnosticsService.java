@@ -111,10 +111,8 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
     private static boolean hasMovedAway(ServedGroup group, Directory directory) {
         return directory
                 .find(group.id())
-                .filter(
-                        location ->
-                                !location.isLost()
-                                        && location.replicaOn(group.self().node()).isEmpty())
+                .filter(location ->
+                        !location.isLost() && location.replicaOn(group.self().node()).isEmpty())
                 .isPresent();
     }
 
@@ -236,11 +234,10 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
                         .setDeleting(location.isDeleting())
                         .setLost(location.isLost());
         location.placed()
-                .ifPresent(
-                        set ->
-                                facts.setCopies(set.copies())
-                                        .addAllReplicas(GroupsService.names(set.replicas()))
-                                        .addAllLearners(GroupsService.names(set.learners())));
+                .ifPresent(set ->
+                        facts.setCopies(set.copies())
+                                .addAllReplicas(GroupsService.names(set.replicas()))
+                                .addAllLearners(GroupsService.names(set.learners())));
         if (location.ring().isPresent()) {
             Ring ring = location.ring().get();
             facts.setCopies(ring.goal().settings().copies())

@@ -56,14 +56,13 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         return localGroups
                 .directory()
                 .named(name)
-                .filter(
-                        home ->
-                                group.id().isFirst()
-                                        && (home.ring().isPresent()
-                                                || home.partition().isPresent()
-                                                || home.placed()
-                                                        .filter(set -> set.hasNoMajorityIn(cluster))
-                                                        .isPresent()))
+                .filter(home ->
+                        group.id().isFirst()
+                                && (home.ring().isPresent()
+                                        || home.partition().isPresent()
+                                        || home.placed()
+                                                .filter(set -> set.hasNoMajorityIn(cluster))
+                                                .isPresent()))
                 .map(KeyspaceLocation::keyspace);
     }
 
@@ -95,9 +94,8 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
         partitioned(keyspace.name())
                 .flatMap(KeyspaceLocation::partition)
-                .ifPresent(
-                        partition ->
-                                plain.setPartitioning(WireKeys.partitioner(partition).toWire()));
+                .ifPresent(partition ->
+                        plain.setPartitioning(WireKeys.partitioner(partition).toWire()));
         if (keyspace.limits().historyBytesMax() > 0)
             plain.setHistoryBytes(group.state().keyspaces().history().bytes());
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();

@@ -118,10 +118,8 @@ record MembershipSafetyChecks(
                                             localGroups
                                                     .directory()
                                                     .replicasOf(id)
-                                                    .map(
-                                                            set ->
-                                                                    group.ofChange(
-                                                                            set, cluster, target))
+                                                    .map(set ->
+                                                            group.ofChange(set, cluster, target))
                                                     .orElseGet(
                                                             () -> group.ofChange(cluster, target)),
                                     ring ->
@@ -171,12 +169,11 @@ record MembershipSafetyChecks(
         Function<GroupId, AvailabilityImpact> ofGroup =
                 id ->
                         survey.of(id)
-                                .or(
-                                        () ->
-                                                localGroups
-                                                        .directory()
-                                                        .replicasOf(id)
-                                                        .map(survey::ofSilent))
+                                .or(() ->
+                                        localGroups
+                                                .directory()
+                                                .replicasOf(id)
+                                                .map(survey::ofSilent))
                                 .map(group -> onGroup.apply(id, group))
                                 .orElse(UNKNOWN);
         List<KeyspaceImpact> impacts = new ArrayList<>();

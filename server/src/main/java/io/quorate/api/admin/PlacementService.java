@@ -104,22 +104,20 @@ record PlacementService(
                 .setLeader(name(group.leader()))
                 .setStoreBytes(group.bytes());
         group.obstacle()
-                .ifPresent(
-                        obstacle ->
-                                wire.getObstacleBuilder()
-                                        .setReason(obstacle.reason().word())
-                                        .setWhy(obstacle.why()));
+                .ifPresent(obstacle ->
+                        wire.getObstacleBuilder()
+                                .setReason(obstacle.reason().word())
+                                .setWhy(obstacle.why()));
         group.move()
-                .ifPresent(
-                        move ->
-                                wire.getMoveBuilder()
-                                        .setFrom(name(move.from()))
-                                        .setTo(name(move.to()))
-                                        .setReason(move.reason())
-                                        .setCancelled(move.isCancelled())
-                                        .setStage(move.progress().name().toLowerCase(Locale.ROOT))
-                                        .setCopiedBytes(move.copiedBytes())
-                                        .setAgeMs(TimeUnit.NANOSECONDS.toMillis(move.ageNanos())));
+                .ifPresent(move ->
+                        wire.getMoveBuilder()
+                                .setFrom(name(move.from()))
+                                .setTo(name(move.to()))
+                                .setReason(move.reason())
+                                .setCancelled(move.isCancelled())
+                                .setStage(move.progress().name().toLowerCase(Locale.ROOT))
+                                .setCopiedBytes(move.copiedBytes())
+                                .setAgeMs(TimeUnit.NANOSECONDS.toMillis(move.ageNanos())));
     }
 
     private static String name(Optional<NodeId> node) {
@@ -281,12 +279,9 @@ record PlacementService(
                     directory()
                             .replicasOf(begin.group())
                             .flatMap(ReplicaSet::move)
-                            .filter(
-                                    move ->
-                                            move.old().map(NodeId::node).equals(begin.from())
-                                                    && move.added()
-                                                            .map(NodeId::node)
-                                                            .equals(begin.to()))
+                            .filter(move ->
+                                    move.old().map(NodeId::node).equals(begin.from())
+                                            && move.added().map(NodeId::node).equals(begin.to()))
                             .isPresent();
             case PlacementChange.SetCopies set -> directory().replicasOf(set.group()).isPresent();
             default -> true;

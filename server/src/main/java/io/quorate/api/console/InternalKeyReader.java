@@ -133,12 +133,11 @@ public record InternalKeyReader(InternalClient client) {
                 .flatMap(page -> page.getKvsList().stream())
                 .map(kv -> folders.folderOf(kv.getKey()).orElse(kv.getKey()))
                 .distinct()
-                .forEach(
-                        name ->
-                                json.object()
-                                        .field("key", base64(name))
-                                        .field("folder", folders.folderOf(name).isPresent())
-                                        .end());
+                .forEach(name ->
+                        json.object()
+                                .field("key", base64(name))
+                                .field("folder", folders.folderOf(name).isPresent())
+                                .end());
         return json.endList().end().toString();
     }
 
@@ -167,13 +166,12 @@ public record InternalKeyReader(InternalClient client) {
                 .setAtRevision(versions.getLast().modRevision() - 1);
         return get(key, past.build())
                 .handle((earlier, failure) -> failure == null ? earlier.keys() : List.<Key>of())
-                .thenCompose(
-                        earlier -> {
-                            if (earlier.isEmpty()) return end;
-                            var all = Stream.concat(versions.stream(), earlier.stream()).toList();
-                            var longer = new Found(all, true, found.header());
-                            return withEarlier(keyspace, key, longer, endNanos);
-                        });
+                .thenCompose(earlier -> {
+                    if (earlier.isEmpty()) return end;
+                    var all = Stream.concat(versions.stream(), earlier.stream()).toList();
+                    var longer = new Found(all, true, found.header());
+                    return withEarlier(keyspace, key, longer, endNanos);
+                });
     }
 
     private CompletionStage<Found> get(Bytes key, RequestContext context) {

@@ -63,13 +63,12 @@ public record InternalListings(InternalClient client) {
                         .map(id -> timeToLive(keyspace, id))
                         .toList();
         return CompletableFuture.allOf(leases.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        _ -> {
-                            var json = page(all.getHeader(), all.getLeasesCount() > LEASES_MAX);
-                            json.list("rows");
-                            leases.forEach(lease -> write(lease.join(), json));
-                            return json.endList().end().toString();
-                        });
+                .thenApply(_ -> {
+                    var json = page(all.getHeader(), all.getLeasesCount() > LEASES_MAX);
+                    json.list("rows");
+                    leases.forEach(lease -> write(lease.join(), json));
+                    return json.endList().end().toString();
+                });
     }
 
     /**
@@ -107,22 +106,19 @@ public record InternalListings(InternalClient client) {
         for (RangeResponse page : pages) {
             for (KeyValue kv : page.getKvsList())
                 lockOf(kv)
-                        .ifPresent(
-                                name ->
-                                        queues.computeIfAbsent(name, _ -> new ArrayList<>())
-                                                .add(kv));
+                        .ifPresent(name ->
+                                queues.computeIfAbsent(name, _ -> new ArrayList<>()).add(kv));
         }
         JsonText json = page(pages.getLast().getHeader(), pages.getLast().getMore()).list("rows");
-        queues.forEach(
-                (name, queue) -> {
-                    queue.sort(Comparator.comparingLong(KeyValue::getCreateRevision));
-                    json.object()
-                            .field("name", base64(name))
-                            .field("lease", Long.toString(queue.getFirst().getLease()))
-                            .field("fence", queue.getFirst().getCreateRevision())
-                            .field("waiters", queue.size() - 1)
-                            .end();
-                });
+        queues.forEach((name, queue) -> {
+            queue.sort(Comparator.comparingLong(KeyValue::getCreateRevision));
+            json.object()
+                    .field("name", base64(name))
+                    .field("lease", Long.toString(queue.getFirst().getLease()))
+                    .field("fence", queue.getFirst().getCreateRevision())
+                    .field("waiters", queue.size() - 1)
+                    .end();
+        });
         return json.endList().end().toString();
     }
 

@@ -101,14 +101,13 @@ final class AuthSwitch {
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.waits()
                 .caughtUp()
-                .thenCompose(
-                        _ -> {
-                            boolean isOff = isOpen(call) || !accounts(call).isEnabled();
-                            if (isOff && !canRootSignIn(call)) throw EtcdError.NO_ROOT.exception();
-                            if (isOpen(call) && !accounts(call).hasRoleRoot(User.ROOT))
-                                throw EtcdError.ROOT_LACKS_ROLE.exception();
-                            return prepare(call, _ -> true);
-                        })
+                .thenCompose(_ -> {
+                    boolean isOff = isOpen(call) || !accounts(call).isEnabled();
+                    if (isOff && !canRootSignIn(call)) throw EtcdError.NO_ROOT.exception();
+                    if (isOpen(call) && !accounts(call).hasRoleRoot(User.ROOT))
+                        throw EtcdError.ROOT_LACKS_ROLE.exception();
+                    return prepare(call, _ -> true);
+                })
                 .thenCompose(_ -> EtcdAuth.user(call, User.ANONYMOUS))
                 .thenCompose(anonymous -> revokeAll(call, anonymous.getRolesList()));
     }

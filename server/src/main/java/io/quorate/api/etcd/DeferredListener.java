@@ -38,12 +38,11 @@ final class DeferredListener<Q> extends ServerCall.Listener<Q> {
         var deferred = new DeferredListener<Q>();
         Context context = Context.current();
         var _ =
-                step.whenComplete(
-                        (result, why) -> {
-                            if (deferred.isOver) return;
-                            if (why != null) Responses.refuse(call, EtcdApi.status(why));
-                            else context.run(() -> deferred.begin(start.apply(result)));
-                        });
+                step.whenComplete((result, why) -> {
+                    if (deferred.isOver) return;
+                    if (why != null) Responses.refuse(call, EtcdApi.status(why));
+                    else context.run(() -> deferred.begin(start.apply(result)));
+                });
         return deferred;
     }
 

@@ -152,10 +152,8 @@ public final class EtcdApi {
         addStream(
                 WatchGrpc.getWatchMethod(),
                 (call, headers) ->
-                        ServerCalls.asyncBidiStreamingCall(
-                                responses ->
-                                        new EtcdWatchStream(
-                                                call, stream(responses), headers, partial)));
+                        ServerCalls.asyncBidiStreamingCall(responses ->
+                                new EtcdWatchStream(call, stream(responses), headers, partial)));
     }
 
     private void addLeasesAndLocks() {
@@ -177,9 +175,8 @@ public final class EtcdApi {
         addStream(
                 ElectionGrpc.getObserveMethod(),
                 (call, _) ->
-                        ServerCalls.asyncServerStreamingCall(
-                                (request, responses) ->
-                                        EtcdLocks.observe(call, request, stream(responses))));
+                        ServerCalls.asyncServerStreamingCall((request, responses) ->
+                                EtcdLocks.observe(call, request, stream(responses))));
     }
 
     private void addCluster(long diskBytes) {

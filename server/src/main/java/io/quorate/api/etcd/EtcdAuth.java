@@ -130,12 +130,11 @@ final class EtcdAuth {
         var revoke = UserRoleRequest.newBuilder().setName(user).setRole(role);
         var method = UsersGrpc.getRevokeRoleMethod();
         return user(call, user)
-                .thenCompose(
-                        found -> {
-                            if (!found.getRolesList().contains(role))
-                                throw EtcdError.ROLE_NOT_GRANTED.exception();
-                            return change(call, method, revoke.build(), EtcdError.ROLE_NOT_GRANTED);
-                        });
+                .thenCompose(found -> {
+                    if (!found.getRolesList().contains(role))
+                        throw EtcdError.ROLE_NOT_GRANTED.exception();
+                    return change(call, method, revoke.build(), EtcdError.ROLE_NOT_GRANTED);
+                });
     }
 
     static CompletableFuture<Etcd.RolesResponse> getUser(EtcdCall call, Etcd.NameRequest request) {
@@ -231,11 +230,10 @@ final class EtcdAuth {
         String role = request.getRole();
         if (role.equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
         return grants(call, role, request.getKey(), request.getRangeEnd())
-                .thenCompose(
-                        held -> {
-                            if (held.isEmpty()) throw EtcdError.PERMISSION_NOT_GRANTED.exception();
-                            return change(call, RolesGrpc.getRevokeMethod(), role, held);
-                        });
+                .thenCompose(held -> {
+                    if (held.isEmpty()) throw EtcdError.PERMISSION_NOT_GRANTED.exception();
+                    return change(call, RolesGrpc.getRevokeMethod(), role, held);
+                });
     }
 
     /** Lists the users. As in etcd, anybody may see users and roles while authentication is off. */
@@ -244,15 +242,11 @@ final class EtcdAuth {
                         call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance()),
                         ErrorReason.USERS_OFF,
                         () -> UsersService.describe(call.node().first().state).build())
-                .thenApply(
-                        all ->
-                                all.getUsersList().stream()
-                                        .filter(
-                                                user ->
-                                                        !isUnaddedRoot(
-                                                                AuthSwitch.accounts(call),
-                                                                user.getName()))
-                                        .toList());
+                .thenApply(all ->
+                        all.getUsersList().stream()
+                                .filter(user ->
+                                        !isUnaddedRoot(AuthSwitch.accounts(call), user.getName()))
+                                .toList());
     }
 
     private static CompletableFuture<List<RoleDescription>> roles(EtcdCall call) {
@@ -269,21 +263,19 @@ final class EtcdAuth {
 
     static CompletableFuture<UserDescription> user(EtcdCall call, String name) {
         return users(call)
-                .thenApply(
-                        all ->
-                                all.stream()
-                                        .filter(description -> description.getName().equals(name))
-                                        .findAny())
+                .thenApply(all ->
+                        all.stream()
+                                .filter(description -> description.getName().equals(name))
+                                .findAny())
                 .thenApply(found -> found.orElseThrow(EtcdError.USER_NOT_FOUND::exception));
     }
 
     private static CompletableFuture<List<RoleGrant>> grants(EtcdCall call, String role) {
         return roles(call)
-                .thenApply(
-                        all ->
-                                all.stream()
-                                        .filter(description -> description.getName().equals(role))
-                                        .findAny())
+                .thenApply(all ->
+                        all.stream()
+                                .filter(description -> description.getName().equals(role))
+                                .findAny())
                 .thenApply(found -> found.orElseThrow(EtcdError.ROLE_NOT_FOUND::exception))
                 .thenApply(RoleDescription::getGrantsList);
     }

@@ -93,14 +93,13 @@ final class EtcdAvailability {
 
     private void read() {
         isReading = true;
-        group.sync.catchUp(
-                isCurrent -> {
-                    isReading = false;
-                    hasCaughtUp = isCurrent;
-                    if (!isCurrent) return;
-                    wasBehind = false;
-                    settled.complete(null);
-                });
+        group.sync.catchUp(isCurrent -> {
+            isReading = false;
+            hasCaughtUp = isCurrent;
+            if (!isCurrent) return;
+            wasBehind = false;
+            settled.complete(null);
+        });
     }
 
     private boolean isStarting() {

@@ -142,10 +142,9 @@ final class EtcdCall {
                 };
         var _ =
                 step.thenRun(unlessEnded)
-                        .whenComplete(
-                                (_, why) -> {
-                                    if (why != null) fail(responses, EtcdApi.status(why));
-                                });
+                        .whenComplete((_, why) -> {
+                            if (why != null) fail(responses, EtcdApi.status(why));
+                        });
     }
 
     /**

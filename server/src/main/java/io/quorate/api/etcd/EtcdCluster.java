@@ -127,27 +127,26 @@ final class EtcdCluster {
 
     static CompletableFuture<Etcd.StatusResponse> ofMember(EtcdCall call, long diskBytes) {
         return status(call)
-                .thenApply(
-                        status -> {
-                            long bytes = Math.max(1, status.getStoreBytes());
-                            var response =
-                                    Etcd.StatusResponse.newBuilder()
-                                            .setHeader(call.header())
-                                            .setVersion(call.node().version())
-                                            .setDbSize(bytes)
-                                            .setDbSizeInUse(bytes)
-                                            .setDbSizeQuota(quota(call).orElse(diskBytes))
-                                            .setRaftIndex(status.getCommitIndex())
-                                            .setRaftAppliedIndex(status.getAppliedIndex())
-                                            .setRaftTerm(status.getHeader().getTerm())
-                                            .setIsLearner(status.getRole() == Role.LEARNER)
-                                            .addAllErrors(status.getProblemsList());
-                            if (isFull(call)) response.addErrors("alarm:NOSPACE");
-                            if (status.getLeader().isEmpty())
-                                response.addErrors(EtcdError.NO_LEADER.status().getDescription());
-                            else response.setLeader(EtcdNode.memberId(status.getLeader()));
-                            return response.build();
-                        });
+                .thenApply(status -> {
+                    long bytes = Math.max(1, status.getStoreBytes());
+                    var response =
+                            Etcd.StatusResponse.newBuilder()
+                                    .setHeader(call.header())
+                                    .setVersion(call.node().version())
+                                    .setDbSize(bytes)
+                                    .setDbSizeInUse(bytes)
+                                    .setDbSizeQuota(quota(call).orElse(diskBytes))
+                                    .setRaftIndex(status.getCommitIndex())
+                                    .setRaftAppliedIndex(status.getAppliedIndex())
+                                    .setRaftTerm(status.getHeader().getTerm())
+                                    .setIsLearner(status.getRole() == Role.LEARNER)
+                                    .addAllErrors(status.getProblemsList());
+                    if (isFull(call)) response.addErrors("alarm:NOSPACE");
+                    if (status.getLeader().isEmpty())
+                        response.addErrors(EtcdError.NO_LEADER.status().getDescription());
+                    else response.setLeader(EtcdNode.memberId(status.getLeader()));
+                    return response.build();
+                });
     }
 
     /** The keyspace's limit on bytes, if it has one. */
@@ -166,16 +165,15 @@ final class EtcdCluster {
         if (request.getAction() == Etcd.AlarmRequest.AlarmAction.ACTIVATE)
             throw EtcdApi.unimplemented("an alarm cannot be raised by hand");
         return call.ask(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
-                .thenApply(
-                        groups -> {
-                            var response = Etcd.AlarmResponse.newBuilder().setHeader(call.header());
-                            if ((groups.getCannotWrite() || isFull(call))
-                                    && request.getAction() == Etcd.AlarmRequest.AlarmAction.GET)
-                                response.addAlarmsBuilder()
-                                        .setMemberID(call.node().memberId())
-                                        .setAlarm(Etcd.AlarmType.NOSPACE);
-                            return response.build();
-                        });
+                .thenApply(groups -> {
+                    var response = Etcd.AlarmResponse.newBuilder().setHeader(call.header());
+                    if ((groups.getCannotWrite() || isFull(call))
+                            && request.getAction() == Etcd.AlarmRequest.AlarmAction.GET)
+                        response.addAlarmsBuilder()
+                                .setMemberID(call.node().memberId())
+                                .setAlarm(Etcd.AlarmType.NOSPACE);
+                    return response.build();
+                });
     }
 
     /** Whether the call's keyspace has reached its quota. Always false for the default keyspace. */
@@ -200,15 +198,14 @@ final class EtcdCluster {
                 };
         var all = RangeRequest.newBuilder().setContext(RangeQuery.at(revision)).build();
         return call.read(KvGrpc.getRangeMethod(), all, add)
-                .thenApply(
-                        _ -> {
-                            long compacted = call.node().group().state.compactedRevision();
-                            return Etcd.HashKVResponse.newBuilder()
-                                    .setHeader(call.header())
-                                    .setHash((int) checksum.getValue())
-                                    .setHashRevision(revision)
-                                    .setCompactRevision(compacted == 0 ? -1 : compacted)
-                                    .build();
-                        });
+                .thenApply(_ -> {
+                    long compacted = call.node().group().state.compactedRevision();
+                    return Etcd.HashKVResponse.newBuilder()
+                            .setHeader(call.header())
+                            .setHash((int) checksum.getValue())
+                            .setHashRevision(revision)
+                            .setCompactRevision(compacted == 0 ? -1 : compacted)
+                            .build();
+                });
     }
 }

@@ -37,11 +37,10 @@ final class EtcdGet extends ServerCall<GetRequest, GetResponse> {
     void start(ServerCallHandler<GetRequest, GetResponse> dispatcher) {
         Listener<GetRequest> service =
                 dispatcher.startCall(this, call.innerHeaders(getMethodDescriptor()));
-        call.onEnd(
-                () -> {
-                    if (isClosed) service.onComplete();
-                    else service.onCancel();
-                });
+        call.onEnd(() -> {
+            if (isClosed) service.onComplete();
+            else service.onCancel();
+        });
         service.onMessage(request);
         service.onHalfClose();
     }

@@ -68,17 +68,12 @@ final class EtcdKeyspaces {
         long startNanos = System.nanoTime();
         boolean needsLeader = caller.needsLeader() && !method.getType().serverSendsOneMessage();
         return (needsLeader ? selectDespiteElection(caller, startNanos) : select(caller))
-                .thenCompose(
-                        keyspace ->
-                                new RetryLoop<>(
-                                                ofDefault.loop(),
-                                                () ->
-                                                        completedFuture(
-                                                                locate(keyspace, needsLeader)),
-                                                why ->
-                                                        isWorthWaiting(why)
-                                                                && RetryLoop.hasTime(startNanos))
-                                        .start());
+                .thenCompose(keyspace ->
+                        new RetryLoop<>(
+                                        ofDefault.loop(),
+                                        () -> completedFuture(locate(keyspace, needsLeader)),
+                                        why -> isWorthWaiting(why) && RetryLoop.hasTime(startNanos))
+                                .start());
     }
 
     /**
@@ -134,12 +129,10 @@ final class EtcdKeyspaces {
         Optional<String> wanted = caller.portKeyspace().or(caller::named);
         return caller.authenticate(access, GroupId.FIRST)
                 .thenCompose(authorizer -> select(authorizer.selector(), wanted))
-                .thenApply(
-                        keyspace -> {
-                            if (wanted.equals(caller.named())) return keyspace;
-                            throw ApiError.PERMISSION_DENIED.notDone(
-                                    "this port serves another keyspace");
-                        });
+                .thenApply(keyspace -> {
+                    if (wanted.equals(caller.named())) return keyspace;
+                    throw ApiError.PERMISSION_DENIED.notDone("this port serves another keyspace");
+                });
     }
 
     private static CompletableFuture<SelectedKeyspace> select(
@@ -167,11 +160,10 @@ final class EtcdKeyspaces {
         return access.rights()
                 .select(name)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(
-                        () ->
-                                CompletableFuture.failedFuture(
-                                        ApiError.KEYSPACE_NOT_FOUND.notDone(
-                                                "the keyspace of this port does not exist")));
+                .orElseGet(() ->
+                        CompletableFuture.failedFuture(
+                                ApiError.KEYSPACE_NOT_FOUND.notDone(
+                                        "the keyspace of this port does not exist")));
     }
 
     /**

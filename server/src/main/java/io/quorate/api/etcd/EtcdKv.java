@@ -74,15 +74,13 @@ final class EtcdKv {
                         .setLease(request.getLease())
                         .setReturnPrevious(request.getPrevKv());
         return call.ask(KvGrpc.getPutMethod(), put.build())
-                .thenCompose(
-                        done -> {
-                            var response = Etcd.PutResponse.newBuilder();
-                            if (done.hasPrevious())
-                                response.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
-                            return call.waits()
-                                    .applied(done.getHeader())
-                                    .thenApply(header -> response.setHeader(header).build());
-                        });
+                .thenCompose(done -> {
+                    var response = Etcd.PutResponse.newBuilder();
+                    if (done.hasPrevious()) response.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
+                    return call.waits()
+                            .applied(done.getHeader())
+                            .thenApply(header -> response.setHeader(header).build());
+                });
     }
 
     private static Etcd.PutResponse putResponse(Etcd.TxnResponse txn) {
@@ -107,14 +105,13 @@ final class EtcdKv {
                             deleted,
                             ErrorReason.TOO_LARGE,
                             () -> LargeDelete.run(call, keys.range()));
-        return deleted.thenCompose(
-                done -> {
-                    response.setDeleted(done.getDeleted())
-                            .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
-                    return call.waits()
-                            .applied(done.getHeader())
-                            .thenApply(header -> response.setHeader(header).build());
-                });
+        return deleted.thenCompose(done -> {
+            response.setDeleted(done.getDeleted())
+                    .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
+            return call.waits()
+                    .applied(done.getHeader())
+                    .thenApply(header -> response.setHeader(header).build());
+        });
     }
 
     private CompletableFuture<Etcd.TxnResponse> alone(
@@ -152,11 +149,10 @@ final class EtcdKv {
 
     private static CompletableFuture<Void> removed(EtcdCall call, long revision) {
         return EtcdCluster.status(call)
-                .thenCompose(
-                        status ->
-                                status.getRemovedRevision() >= revision
-                                        ? completedFuture(null)
-                                        : call.pause(REMOVAL_POLL_MILLIS)
-                                                .thenCompose(_ -> removed(call, revision)));
+                .thenCompose(status ->
+                        status.getRemovedRevision() >= revision
+                                ? completedFuture(null)
+                                : call.pause(REMOVAL_POLL_MILLIS)
+                                        .thenCompose(_ -> removed(call, revision)));
     }
 }

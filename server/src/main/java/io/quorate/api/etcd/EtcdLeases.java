@@ -67,11 +67,10 @@ final class EtcdLeases {
                         .build();
         var response = Etcd.LeaseGrantResponse.newBuilder().setTTL(ttl);
         return call.ask(LeasesGrpc.getGrantMethod(), grant)
-                .thenApply(
-                        granted -> {
-                            response.setID(granted.getLease());
-                            return response.setHeader(call.header(granted.getHeader())).build();
-                        });
+                .thenApply(granted -> {
+                    response.setID(granted.getLease());
+                    return response.setHeader(call.header(granted.getHeader())).build();
+                });
     }
 
     /** Makes a lease call, and reports an invalid lease id as an unknown lease, as etcd does. */
@@ -96,11 +95,10 @@ final class EtcdLeases {
         var keep = KeepLeaseRequest.newBuilder().setLease(request.getID()).build();
         var renewed =
                 ask(call, LeasesGrpc.getKeepOnceMethod(), keep)
-                        .thenApply(
-                                kept -> {
-                                    response.setTTL(seconds(kept.getTtlMs()));
-                                    return call.header(kept.getHeader());
-                                });
+                        .thenApply(kept -> {
+                            response.setTTL(seconds(kept.getTtlMs()));
+                            return call.header(kept.getHeader());
+                        });
         return EtcdErrors.recover(renewed, ErrorReason.LEASE_NOT_FOUND, call::header)
                 .thenApply(header -> response.setHeader(header).build());
     }
@@ -191,11 +189,9 @@ final class EtcdLeases {
         var response = Etcd.LeaseLeasesResponse.newBuilder();
         var all = ListLeasesRequest.getDefaultInstance();
         return call.ask(LeasesGrpc.getListMethod(), all, call.node().group()::hasLostLeader)
-                .thenApply(
-                        listed -> {
-                            for (long id : listed.getLeasesList())
-                                response.addLeasesBuilder().setID(id);
-                            return response.setHeader(call.header(listed.getHeader())).build();
-                        });
+                .thenApply(listed -> {
+                    for (long id : listed.getLeasesList()) response.addLeasesBuilder().setID(id);
+                    return response.setHeader(call.header(listed.getHeader())).build();
+                });
     }
 }

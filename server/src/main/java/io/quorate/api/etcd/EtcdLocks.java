@@ -92,12 +92,11 @@ final class EtcdLocks {
                             .thenApply(response -> Place.of(response, lease));
                 };
         return acquire(call, request.getLease(), attempt)
-                .thenApply(
-                        place ->
-                                EtcdLock.LockResponse.newBuilder()
-                                        .setHeader(call.header(place.header()))
-                                        .setKey(place.fence().getKey())
-                                        .build());
+                .thenApply(place ->
+                        EtcdLock.LockResponse.newBuilder()
+                                .setHeader(call.header(place.header()))
+                                .setKey(place.fence().getKey())
+                                .build());
     }
 
     static CompletableFuture<EtcdElection.CampaignResponse> campaign(
@@ -158,22 +157,21 @@ final class EtcdLocks {
             Attempt attempt,
             CompletableFuture<Place> first) {
         var _ =
-                result.whenComplete(
-                        (place, why) -> {
-                            if (why != null) {
-                                taken.ifPresent(fence -> leave(call.detached(), fence));
-                                first.completeExceptionally(why);
-                            } else if (call.hasEnded()) {
-                                leave(call.detached(), place.fence());
-                                first.completeExceptionally(Status.CANCELLED.asRuntimeException());
-                            } else if (place.isFirst()) {
-                                announce(call, place, first);
-                            } else {
-                                long created = place.fence().getCreateRevision();
-                                var next = attempt.make(call, place.lease(), created, WAIT_MILLIS);
-                                await(call, next, Optional.of(place.fence()), attempt, first);
-                            }
-                        });
+                result.whenComplete((place, why) -> {
+                    if (why != null) {
+                        taken.ifPresent(fence -> leave(call.detached(), fence));
+                        first.completeExceptionally(why);
+                    } else if (call.hasEnded()) {
+                        leave(call.detached(), place.fence());
+                        first.completeExceptionally(Status.CANCELLED.asRuntimeException());
+                    } else if (place.isFirst()) {
+                        announce(call, place, first);
+                    } else {
+                        long created = place.fence().getCreateRevision();
+                        var next = attempt.make(call, place.lease(), created, WAIT_MILLIS);
+                        await(call, next, Optional.of(place.fence()), attempt, first);
+                    }
+                });
     }
 
     /**
@@ -182,11 +180,10 @@ final class EtcdLocks {
      * the caller holding the lock without knowing it.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
-        call.onEnd(
-                () -> {
-                    if (first.completeExceptionally(Status.CANCELLED.asRuntimeException()))
-                        leave(call.detached(), place.fence());
-                });
+        call.onEnd(() -> {
+            if (first.completeExceptionally(Status.CANCELLED.asRuntimeException()))
+                leave(call.detached(), place.fence());
+        });
         var _ = call.waits().applied(place.header()).whenComplete((_, _) -> first.complete(place));
     }
 

@@ -48,27 +48,25 @@ final class EtcdRanges {
                         ? call.waits().caughtUp()
                         : completedFuture(null);
         return current.thenCompose(_ -> readUncompacted(call, query, System.nanoTime()))
-                .thenApply(
-                        response -> {
-                            long revision =
-                                    query.isOfPast()
-                                            ? call.node().revision()
-                                            : response.getHeader().getRevision();
-                            return response.setHeader(call.node().header(revision)).build();
-                        });
+                .thenApply(response -> {
+                    long revision =
+                            query.isOfPast()
+                                    ? call.node().revision()
+                                    : response.getHeader().getRevision();
+                    return response.setHeader(call.node().header(revision)).build();
+                });
     }
 
     /** Reads a range, and retries if a compaction came between reading and counting the keys. */
     private CompletableFuture<Etcd.RangeResponse.Builder> readUncompacted(
             EtcdCall call, RangeQuery query, long startNanos) {
         return read(call, query)
-                .exceptionallyCompose(
-                        why ->
-                                !query.isOfPast()
-                                                && EtcdErrors.has(why, ErrorReason.COMPACTED)
-                                                && call.mayRetry(startNanos)
-                                        ? readUncompacted(call, query, startNanos)
-                                        : CompletableFuture.failedFuture(why));
+                .exceptionallyCompose(why ->
+                        !query.isOfPast()
+                                        && EtcdErrors.has(why, ErrorReason.COMPACTED)
+                                        && call.mayRetry(startNanos)
+                                ? readUncompacted(call, query, startNanos)
+                                : CompletableFuture.failedFuture(why));
     }
 
     private CompletableFuture<Etcd.RangeResponse.Builder> read(EtcdCall call, RangeQuery query) {
@@ -79,11 +77,8 @@ final class EtcdRanges {
             return count(call, query, query.context(), Etcd.RangeResponse.newBuilder());
         var pages = new Pages(call, query);
         var response = pages.gather().thenCompose(_ -> counted(call, query, pages));
-        return response.thenCompose(
-                        whole ->
-                                pages.isLarge()
-                                        ? pages.awaitRoom().thenApply(_ -> whole)
-                                        : response)
+        return response.thenCompose(whole ->
+                        pages.isLarge() ? pages.awaitRoom().thenApply(_ -> whole) : response)
                 .whenComplete((_, _) -> pages.endTurn());
     }
 
@@ -112,12 +107,10 @@ final class EtcdRanges {
             RequestContext context,
             Etcd.RangeResponse.Builder response) {
         return call.ask(KvGrpc.getRangeMethod(), RangeQuery.alone(query.count(), context))
-                .thenApply(
-                        counted -> {
-                            response.getHeaderBuilder()
-                                    .setRevision(counted.getHeader().getRevision());
-                            return response.setCount(counted.getCount());
-                        });
+                .thenApply(counted -> {
+                    response.getHeaderBuilder().setRevision(counted.getHeader().getRevision());
+                    return response.setCount(counted.getCount());
+                });
     }
 
     /** The pages of one range. */
@@ -194,11 +187,10 @@ final class EtcdRanges {
             if (turn.isEmpty()) return;
             call.node()
                     .loop()
-                    .execute(
-                            () -> {
-                                call.meter().setAdmitted(false);
-                                turn.orElseThrow().end();
-                            });
+                    .execute(() -> {
+                        call.meter().setAdmitted(false);
+                        turn.orElseThrow().end();
+                    });
         }
 
         /**
@@ -234,11 +226,10 @@ final class EtcdRanges {
          */
         CompletableFuture<Void> gather() {
             return readPages()
-                    .thenCompose(
-                            _ ->
-                                    isQueued
-                                            ? awaited.thenCompose(_ -> readPages())
-                                            : completedFuture(null));
+                    .thenCompose(_ ->
+                            isQueued
+                                    ? awaited.thenCompose(_ -> readPages())
+                                    : completedFuture(null));
         }
 
         private CompletableFuture<Void> readPages() {

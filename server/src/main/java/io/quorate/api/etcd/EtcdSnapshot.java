@@ -66,30 +66,23 @@ final class EtcdSnapshot {
 
     private CompletableFuture<Void> begin(KeyspaceResponse described) {
         if (described.getKeyspace().hasLoading()) throw KeyspaceErrors.loading();
-        call.onEnd(
-                () -> {
-                    var _ =
-                            call.detached()
-                                    .ask(
-                                            LoadingGrpc.getHoldHistoryMethod(),
-                                            holdRequest().setRelease(true).build());
-                });
+        call.onEnd(() -> {
+            var _ =
+                    call.detached()
+                            .ask(
+                                    LoadingGrpc.getHoldHistoryMethod(),
+                                    holdRequest().setRelease(true).build());
+        });
         return hold().thenCompose(_ -> page(ByteString.EMPTY))
-                .thenCompose(
-                        first -> {
-                            revision = first.getHeader().getRevision();
-                            send(
-                                    () ->
-                                            file =
-                                                    new KeyspaceFile.Writer(
-                                                            unsent,
-                                                            described.getKeyspace(),
-                                                            revision));
-                            var all = new CompletableFuture<Void>();
-                            return sendLeases()
-                                    .thenRun(() -> sendKeys(first, all))
-                                    .thenCompose(_ -> all);
-                        });
+                .thenCompose(first -> {
+                    revision = first.getHeader().getRevision();
+                    send(() ->
+                            file =
+                                    new KeyspaceFile.Writer(
+                                            unsent, described.getKeyspace(), revision));
+                    var all = new CompletableFuture<Void>();
+                    return sendLeases().thenRun(() -> sendKeys(first, all)).thenCompose(_ -> all);
+                });
     }
 
     /**
@@ -146,11 +139,10 @@ final class EtcdSnapshot {
                 ready.thenCompose(_ -> renewHoldIfDue())
                         .thenCompose(_ -> page(last))
                         .thenAccept(next -> sendKeys(next, all))
-                        .exceptionally(
-                                why -> {
-                                    all.completeExceptionally(why);
-                                    return null;
-                                });
+                        .exceptionally(why -> {
+                            all.completeExceptionally(why);
+                            return null;
+                        });
     }
 
     private void send(Step step) {

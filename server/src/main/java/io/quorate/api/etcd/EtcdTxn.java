@@ -129,19 +129,18 @@ final class EtcdTxn {
     private CompletableFuture<TxnStep> complete(TxnStep.Put step) {
         var put = step.request().toBuilder();
         return call.ask(KvGrpc.getGetMethod(), GetRequest.newBuilder().setKey(put.getKey()).build())
-                .thenApply(
-                        found -> {
-                            unchanged.add(
-                                    Etcd.Compare.newBuilder()
-                                            .setKey(put.getKey())
-                                            .setTarget(Etcd.Compare.CompareTarget.MOD)
-                                            .setModRevision(found.getKv().getModRevision())
-                                            .build());
-                            if (!found.hasKv()) return failing(EtcdError.KEY_NOT_FOUND);
-                            if (put.getIgnoreValue()) put.setValue(count(found).getKv().getValue());
-                            if (put.getIgnoreLease()) put.setLease(found.getKv().getLease());
-                            return new TxnStep.Put(step.origin(), put.build());
-                        });
+                .thenApply(found -> {
+                    unchanged.add(
+                            Etcd.Compare.newBuilder()
+                                    .setKey(put.getKey())
+                                    .setTarget(Etcd.Compare.CompareTarget.MOD)
+                                    .setModRevision(found.getKv().getModRevision())
+                                    .build());
+                    if (!found.hasKv()) return failing(EtcdError.KEY_NOT_FOUND);
+                    if (put.getIgnoreValue()) put.setValue(count(found).getKv().getValue());
+                    if (put.getIgnoreLease()) put.setLease(found.getKv().getLease());
+                    return new TxnStep.Put(step.origin(), put.build());
+                });
     }
 
     /**
@@ -174,19 +173,13 @@ final class EtcdTxn {
         var plan = new TxnPlan(unchanged.isEmpty() ? steps : guarded);
         var txn = TxnRequest.newBuilder().setTxn(plan.toQuorate()).build();
         return call.ask(KvGrpc.getTxnMethod(), txn, this::isLocal)
-                .thenCompose(
-                        done -> {
-                            plan.finish(done);
-                            if (!unchanged.isEmpty() && !plan.hasSucceeded(guard))
-                                return retry(startNanos);
-                            return call.waits()
-                                    .applied(done.getHeader())
-                                    .thenApply(
-                                            header ->
-                                                    plan.response(request)
-                                                            .setHeader(header)
-                                                            .build());
-                        });
+                .thenCompose(done -> {
+                    plan.finish(done);
+                    if (!unchanged.isEmpty() && !plan.hasSucceeded(guard)) return retry(startNanos);
+                    return call.waits()
+                            .applied(done.getHeader())
+                            .thenApply(header -> plan.response(request).setHeader(header).build());
+                });
     }
 
     private CompletableFuture<Etcd.TxnResponse> retry(long startNanos) {

@@ -58,11 +58,10 @@ final class EtcdUnaryCall<Q, A extends Message> extends ServerCall.Listener<Q> {
     void respondWith(CompletableFuture<A> result) {
         var _ =
                 result.thenAccept(response -> respond(call.held(response)))
-                        .exceptionally(
-                                failure -> {
-                                    fail(failure);
-                                    return null;
-                                });
+                        .exceptionally(failure -> {
+                            fail(failure);
+                            return null;
+                        });
     }
 
     void respond(A response) {

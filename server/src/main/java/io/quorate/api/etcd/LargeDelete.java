@@ -45,12 +45,11 @@ final class LargeDelete {
             return inParts(call, range);
         var bulk = DeleteRequest.newBuilder().setRange(range).setBulk(true).build();
         return call.ask(KvGrpc.getDeleteMethod(), bulk)
-                .exceptionallyCompose(
-                        why ->
-                                EtcdErrors.has(why, ErrorReason.TOO_LARGE)
-                                                || EtcdErrors.has(why, ErrorReason.NO_SPACE)
-                                        ? inParts(call, range)
-                                        : CompletableFuture.failedFuture(why));
+                .exceptionallyCompose(why ->
+                        EtcdErrors.has(why, ErrorReason.TOO_LARGE)
+                                        || EtcdErrors.has(why, ErrorReason.NO_SPACE)
+                                ? inParts(call, range)
+                                : CompletableFuture.failedFuture(why));
     }
 
     private static CompletableFuture<DeleteResponse> inParts(EtcdCall call, KeyRange range) {
@@ -96,15 +95,14 @@ final class LargeDelete {
                 DeleteRequest.newBuilder()
                         .setRange(KeyRange.newBuilder().setStart(start).setEnd(until));
         return call.ask(KvGrpc.getDeleteMethod(), part.build())
-                .thenAccept(
-                        done -> {
-                            deleted += done.getDeleted();
-                            start = until;
-                            partKeys = Math.min(PART_KEYS_MAX, partKeys + 1 + partKeys / 8);
-                            if (until.equals(end))
-                                result.complete(done.toBuilder().setDeleted(deleted).build());
-                            else next();
-                        });
+                .thenAccept(done -> {
+                    deleted += done.getDeleted();
+                    start = until;
+                    partKeys = Math.min(PART_KEYS_MAX, partKeys + 1 + partKeys / 8);
+                    if (until.equals(end))
+                        result.complete(done.toBuilder().setDeleted(deleted).build());
+                    else next();
+                });
     }
 
     /**

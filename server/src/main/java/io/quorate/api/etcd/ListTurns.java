@@ -62,11 +62,10 @@ final class ListTurns {
         void awaitRoom() {
             if (awaitsRoom) return;
             awaitsRoom = true;
-            share.whenAvailable(
-                    () -> {
-                        awaitsRoom = false;
-                        beginNext();
-                    });
+            share.whenAvailable(() -> {
+                awaitsRoom = false;
+                beginNext();
+            });
         }
     }
 

@@ -140,11 +140,10 @@ final class RenewalStreams {
         private void end(StatusRuntimeException why) {
             if (!open.remove(this)) return;
             isSentAway = true;
-            context.run(
-                    () -> {
-                        Responses.refuse(delegate(), why);
-                        handler.onCancel();
-                    });
+            context.run(() -> {
+                Responses.refuse(delegate(), why);
+                handler.onCancel();
+            });
         }
 
         @Override

@@ -117,10 +117,9 @@ record ReplicaWaits(EtcdCall call) {
         Supplier<CompletableFuture<Void>> attempt =
                 () ->
                         wait.get()
-                                .thenAccept(
-                                        hasSucceeded -> {
-                                            if (!hasSucceeded) throw tooLate.exception();
-                                        });
+                                .thenAccept(hasSucceeded -> {
+                                    if (!hasSucceeded) throw tooLate.exception();
+                                });
         return new RetryLoop<>(
                         node().loop(),
                         attempt,

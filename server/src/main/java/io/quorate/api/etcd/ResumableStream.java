@@ -52,13 +52,12 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
         // consensus group that stores the users: the group that served this stream may have learned
         // of the change before this node did.
         access.sync()
-                .catchUp(
-                        _ -> {
-                            if (isCancelled()) return;
-                            if (hasOtherHome(access))
-                                delegate().close(EtcdError.DENIED.status(), new Metadata());
-                            else delegate().close(resumable, details);
-                        });
+                .catchUp(_ -> {
+                    if (isCancelled()) return;
+                    if (hasOtherHome(access))
+                        delegate().close(EtcdError.DENIED.status(), new Metadata());
+                    else delegate().close(resumable, details);
+                });
     }
 
     /**

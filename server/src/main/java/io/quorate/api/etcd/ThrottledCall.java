@@ -64,10 +64,9 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private static boolean hasList(Etcd.TxnRequest txn) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .anyMatch(
-                        op ->
-                                isList(op.getRequestRange())
-                                        || (op.hasRequestTxn() && hasList(op.getRequestTxn())));
+                .anyMatch(op ->
+                        isList(op.getRequestRange())
+                                || (op.hasRequestTxn() && hasList(op.getRequestTxn())));
     }
 
     /**

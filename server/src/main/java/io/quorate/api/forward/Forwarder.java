@@ -128,10 +128,8 @@ public final class Forwarder {
      * holds that group.
      */
     public void endStreamsToLeaderOf(GroupId group) {
-        endStreams(
-                route ->
-                        route instanceof CallRoute.Leader<?, ?> leader
-                                && leader.group().equals(group));
+        endStreams(route ->
+                route instanceof CallRoute.Leader<?, ?> leader && leader.group().equals(group));
     }
 
     /** Ends all forwarded streams, because the node stops. */
@@ -143,9 +141,8 @@ public final class Forwarder {
     /** Ends each stream once its pending requests are answered, so that no write is cut off. */
     private void endStreams(Predicate<CallRoute<?, ?>> isEnding) {
         new LinkedHashMap<>(streams)
-                .forEach(
-                        (stream, route) -> {
-                            if (isEnding.test(route)) stream.endEarly(new Failure.ShuttingDown());
-                        });
+                .forEach((stream, route) -> {
+                    if (isEnding.test(route)) stream.endEarly(new Failure.ShuttingDown());
+                });
     }
 }

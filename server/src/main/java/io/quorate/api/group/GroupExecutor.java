@@ -44,14 +44,13 @@ public final class GroupExecutor implements Executor {
     }
 
     private void submit(Runnable task) {
-        pool.execute(
-                () -> {
-                    try {
-                        task.run();
-                    } finally {
-                        next().ifPresent(this::submit);
-                    }
-                });
+        pool.execute(() -> {
+            try {
+                task.run();
+            } finally {
+                next().ifPresent(this::submit);
+            }
+        });
     }
 
     private synchronized Optional<Runnable> next() {

@@ -120,19 +120,18 @@ public record ViewReads(
             FailureCallback caller,
             Function<KeyValueView, T> query,
             Consumer<T> then) {
-        pool.execute(
-                () -> {
-                    T result;
-                    try {
-                        result = query.apply(view);
-                    } catch (IllegalStateException unreadable) {
-                        caller.failed(Failure.ofStore(unreadable));
-                        return;
-                    } finally {
-                        close(view);
-                    }
-                    then.accept(result);
-                });
+        pool.execute(() -> {
+            T result;
+            try {
+                result = query.apply(view);
+            } catch (IllegalStateException unreadable) {
+                caller.failed(Failure.ofStore(unreadable));
+                return;
+            } finally {
+                close(view);
+            }
+            then.accept(result);
+        });
     }
 
     /** Closes a view. Any thread may call this. */

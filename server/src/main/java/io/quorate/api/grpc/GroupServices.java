@@ -107,11 +107,9 @@ final class GroupServices {
                             () ->
                                     otherLeader
                                             .get()
-                                            .flatMap(
-                                                    leader ->
-                                                            channels.channelTo(
-                                                                    leader.id(),
-                                                                    leader.address()))));
+                                            .flatMap(leader ->
+                                                    channels.channelTo(
+                                                            leader.id(), leader.address()))));
         Runnable stop =
                 () -> {
                     pipelines.stop();

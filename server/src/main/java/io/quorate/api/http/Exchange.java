@@ -246,20 +246,19 @@ final class Exchange {
             var check = loop.scheduleWithFixedDelay(evict, UNREAD_SECONDS_MAX, 1, TimeUnit.SECONDS);
             unreadCheck = Optional.of(check);
         }
-        sent.addListener(
-                _ -> {
-                    unreadCheck.ifPresent(check -> check.cancel(false));
-                    isBusy = false;
-                    if (isClosed) return;
-                    if (!sent.isSuccess()) {
-                        var _ = context.close();
-                    } else if (isLast) {
-                        close();
-                        onEnd.run();
-                    } else {
-                        loop.execute(this::advance);
-                    }
-                });
+        sent.addListener(_ -> {
+            unreadCheck.ifPresent(check -> check.cancel(false));
+            isBusy = false;
+            if (isClosed) return;
+            if (!sent.isSuccess()) {
+                var _ = context.close();
+            } else if (isLast) {
+                close();
+                onEnd.run();
+            } else {
+                loop.execute(this::advance);
+            }
+        });
     }
 
     private void evictIfInTheWay() {

@@ -51,11 +51,10 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         switch (frame) {
             case Http2HeadersFrame headers ->
                     toServer(copy(headers))
-                            .addListener(
-                                    written -> {
-                                        if (written.isSuccess()) client.read();
-                                        else reset(Http2Error.REFUSED_STREAM.code());
-                                    });
+                            .addListener(written -> {
+                                if (written.isSuccess()) client.read();
+                                else reset(Http2Error.REFUSED_STREAM.code());
+                            });
             case Http2DataFrame data -> toServer(copy(data)).addListener(_ -> client.read());
             default -> client.read();
         }
@@ -83,11 +82,10 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
      */
     private void acknowledge(int bytes) {
         client.eventLoop()
-                .execute(
-                        () -> {
-                            if (bytes == 0 || !stream.state().remoteSideOpen()) return;
-                            var _ = toServer(new DefaultHttp2WindowUpdateFrame(bytes));
-                        });
+                .execute(() -> {
+                    if (bytes == 0 || !stream.state().remoteSideOpen()) return;
+                    var _ = toServer(new DefaultHttp2WindowUpdateFrame(bytes));
+                });
     }
 
     private static Http2StreamFrame copy(Http2HeadersFrame frame) {
@@ -105,12 +103,11 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
     /** Resets the client's stream. If the trailers have arrived, waits until they are written. */
     private void reset(long errorCode) {
         trailers.orElseGet(client::newSucceededFuture)
-                .addListener(
-                        _ -> {
-                            if (client.isActive())
-                                client.writeAndFlush(new DefaultHttp2ResetFrame(errorCode))
-                                        .addListener(ChannelFutureListener.CLOSE);
-                        });
+                .addListener(_ -> {
+                    if (client.isActive())
+                        client.writeAndFlush(new DefaultHttp2ResetFrame(errorCode))
+                                .addListener(ChannelFutureListener.CLOSE);
+                });
     }
 
     /** Resets the client's stream, because the tunnel to the gRPC server has closed or failed. */

@@ -93,12 +93,11 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         context.channel().closeFuture().addListener(_ -> promise.trySuccess());
         context.executor()
-                .execute(
-                        () -> {
-                            deliver();
-                            abortAll();
-                            context.pipeline().fireUserEventTriggered(new Closing());
-                        });
+                .execute(() -> {
+                    deliver();
+                    abortAll();
+                    context.pipeline().fireUserEventTriggered(new Closing());
+                });
     }
 
     private void abortAll() {

@@ -68,10 +68,8 @@ final class JsonRequests {
 
     private static Optional<FieldDescriptor> named(Descriptor type, String name) {
         return type.getFields().stream()
-                .filter(
-                        descriptor ->
-                                descriptor.getName().equals(name)
-                                        || descriptor.getJsonName().equals(name))
+                .filter(descriptor ->
+                        descriptor.getName().equals(name) || descriptor.getJsonName().equals(name))
                 .findAny();
     }
 

@@ -232,11 +232,10 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
                             ms -> context.setMaxStalenessMs(ms).setLevel(ConsistencyLevel.BOUNDED));
             query.choice("level", LEVELS).ifPresent(context::setLevel);
             query.number("revision")
-                    .ifPresent(
-                            revision ->
-                                    context.setAtRevision(revision)
-                                            .setLevel(ConsistencyLevel.AT_REVISION)
-                                            .clearSessionToken());
+                    .ifPresent(revision ->
+                            context.setAtRevision(revision)
+                                    .setLevel(ConsistencyLevel.AT_REVISION)
+                                    .clearSessionToken());
             return context;
         }
 
@@ -264,10 +263,8 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
             replicas("r").ifPresent(r -> context.getQuorumBuilder().setR(r));
             header(KeyResponses.SESSION)
                     .map(Translation::sessionToken)
-                    .ifPresent(
-                            token ->
-                                    context.setLevel(ConsistencyLevel.SESSION)
-                                            .setSessionToken(token));
+                    .ifPresent(token ->
+                            context.setLevel(ConsistencyLevel.SESSION).setSessionToken(token));
             return context;
         }
 

@@ -84,11 +84,10 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         var _ = context.writeAndFlush(new DefaultHttp2WindowUpdateFrame(EXTRA_WINDOW_BYTES));
-        tunnel.onGoAway(
-                () -> {
-                    if (codec.connection().goAwaySent()) return;
-                    var _ = context.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
-                });
+        tunnel.onGoAway(() -> {
+            if (codec.connection().goAwaySent()) return;
+            var _ = context.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
+        });
         long period = IDLE_SECONDS / 2;
         Runnable close = () -> closeIfIdle(context);
         var check =

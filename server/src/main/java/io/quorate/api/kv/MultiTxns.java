@@ -72,9 +72,8 @@ public record MultiTxns(
                     else throw group.failures().of(new Failure.NotConfirmed());
                 };
         Context call = Context.current();
-        sync.catchUp(
-                isCurrent ->
-                        Responses.checked(responses, call.wrap(() -> retry.accept(isCurrent))));
+        sync.catchUp(isCurrent ->
+                Responses.checked(responses, call.wrap(() -> retry.accept(isCurrent))));
     }
 
     private static void check(MultiTxnRequest request) {
@@ -130,19 +129,16 @@ public record MultiTxns(
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
         if (elsewhere.isPresent())
-            return elsewhere.map(
-                    location ->
-                            new MultiTxnParts.Place(
-                                    location.group(),
-                                    location.keyspace().id(),
-                                    location.partition().map(WireKeys::partitioner)));
+            return elsewhere.map(location ->
+                    new MultiTxnParts.Place(
+                            location.group(),
+                            location.keyspace().id(),
+                            location.partition().map(WireKeys::partitioner)));
         return first.keyspaces()
                 .named(name)
                 .filter(_ -> first.directory().named(name).isEmpty())
-                .map(
-                        keyspace ->
-                                new MultiTxnParts.Place(
-                                        GroupId.FIRST, keyspace.id(), Optional.empty()));
+                .map(keyspace ->
+                        new MultiTxnParts.Place(GroupId.FIRST, keyspace.id(), Optional.empty()));
     }
 
     private MultiTxnParts parts(MultiTxnRequest request) {

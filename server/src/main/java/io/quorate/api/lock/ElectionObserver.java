@@ -41,10 +41,9 @@ final class ElectionObserver implements OneShotWatch.Listener {
         this.service = service;
         this.guard = Permit.ofCall().reading(queue::keysIn);
         call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
-        call.setOnReadyHandler(
-                () -> {
-                    if (isDue) changed();
-                });
+        call.setOnReadyHandler(() -> {
+            if (isDue) changed();
+        });
     }
 
     /** Looks up the keyspace, and then reads the election's leader for the first time. */

@@ -82,13 +82,12 @@ final class MergedWatch {
         WatchRequest.Builder part =
                 request.toBuilder()
                         .setContext(PartitionedKeyspace.inPartition(request.getContext()));
-        after.forEach(
-                (group, revision) ->
-                        call.relay(
-                                group,
-                                WatchGrpc.getWatchMethod(),
-                                part.setFromRevision(revision + 1).build(),
-                                response -> pass(group, response)));
+        after.forEach((group, revision) ->
+                call.relay(
+                        group,
+                        WatchGrpc.getWatchMethod(),
+                        part.setFromRevision(revision + 1).build(),
+                        response -> pass(group, response)));
     }
 
     /**

@@ -112,30 +112,27 @@ public final class PartitionSplitter implements CallSplitter {
 
     private Optional<PartitionedKeyspace> keyspaceAt(KeyspaceLocation location) {
         return location.partition()
-                .map(
-                        partition ->
-                                new PartitionedKeyspace(
-                                        new GroupId(location.group().value() - partition.index()),
-                                        WireKeys.partitioner(partition),
-                                        clusterId,
-                                        node));
+                .map(partition ->
+                        new PartitionedKeyspace(
+                                new GroupId(location.group().value() - partition.index()),
+                                WireKeys.partitioner(partition),
+                                clusterId,
+                                node));
     }
 
     @Override
     public Optional<StatusRuntimeException> whyNotIn(GroupId group, Object request) {
         return keyspaceOf(group)
-                .filter(
-                        keyspace ->
-                                !keyspace.groups(keyspace.partitioner().ofRequest(request)).stream()
-                                        .allMatch(group::equals))
-                .map(
-                        _ ->
-                                ApiError.UNSUPPORTED.notDone(
-                                        "the keyspace is partitioned, and a pipeline"
-                                                + " takes only the keys of the partition whose"
-                                                + " group it names: make single calls"
-                                                + " (Batching.NEVER), or use a client of"
-                                                + " release 0.4.0 or later"));
+                .filter(keyspace ->
+                        !keyspace.groups(keyspace.partitioner().ofRequest(request)).stream()
+                                .allMatch(group::equals))
+                .map(_ ->
+                        ApiError.UNSUPPORTED.notDone(
+                                "the keyspace is partitioned, and a pipeline"
+                                        + " takes only the keys of the partition whose"
+                                        + " group it names: make single calls"
+                                        + " (Batching.NEVER), or use a client of"
+                                        + " release 0.4.0 or later"));
     }
 
     @Override

@@ -51,11 +51,10 @@ final class PageWindow {
             Waiting next = waiting.remove();
             long bytes = Math.max(PAGE_BYTES_MIN, Math.max(next.lastPageBytes, latestPageBytes));
             expectedBytes += bytes;
-            next.read.accept(
-                    () -> {
-                        expectedBytes -= bytes;
-                        admit();
-                    });
+            next.read.accept(() -> {
+                expectedBytes -= bytes;
+                admit();
+            });
         }
         isAdmitting = false;
     }

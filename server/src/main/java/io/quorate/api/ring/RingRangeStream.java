@@ -98,10 +98,9 @@ final class RingRangeStream {
     void begin() {
         // Without a cancel handler, gRPC throws when a page is sent to a cancelled call.
         call.setOnCancelHandler(() -> {});
-        call.setOnReadyHandler(
-                () -> {
-                    if (waitsForCaller) readNext();
-                });
+        call.setOnReadyHandler(() -> {
+            if (waitsForCaller) readNext();
+        });
         readNext();
     }
 

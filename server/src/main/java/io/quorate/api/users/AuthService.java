@@ -70,15 +70,13 @@ public final class AuthService implements AuthGrpc.AsyncService {
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();
         access.sync()
-                .catchUp(
-                        isCurrent -> {
-                            if (Responses.isCancelled(call)) return;
-                            if (!isCurrent
-                                    && (!access.rights().first().isEnabled()
-                                            || access.sync().isTooStale()))
-                                Responses.fail(call, AccessErrors.notConfirmed());
-                            else checkPassword(request, address, call);
-                        });
+                .catchUp(isCurrent -> {
+                    if (Responses.isCancelled(call)) return;
+                    if (!isCurrent
+                            && (!access.rights().first().isEnabled() || access.sync().isTooStale()))
+                        Responses.fail(call, AccessErrors.notConfirmed());
+                    else checkPassword(request, address, call);
+                });
     }
 
     private void checkPassword(

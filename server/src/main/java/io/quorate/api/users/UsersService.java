@@ -155,12 +155,10 @@ public record UsersService(AccountChanges changes) implements UsersGrpc.AsyncSer
         if (user.hasHome())
             described.setHome(state.keyspaces().live(user.home()).map(Keyspace::name).orElse(""));
         user.apiKeys()
-                .forEach(
-                        (name, stored) -> {
-                            long expires = StoredKey.decode(stored).expiresMillis();
-                            if (expires != StoredKey.NEVER)
-                                described.putKeyExpiresMs(name, expires);
-                        });
+                .forEach((name, stored) -> {
+                    long expires = StoredKey.decode(stored).expiresMillis();
+                    if (expires != StoredKey.NEVER) described.putKeyExpiresMs(name, expires);
+                });
         return described
                 .setName(user.name())
                 .addAllRoles(user.roles())

@@ -184,12 +184,11 @@ public final class AuditFile implements AutoCloseable {
             if (isClosed) return;
             isClosed = true;
         }
-        thread.execute(
-                () -> {
-                    write();
-                    file.close();
-                    thread.shutdownNow();
-                });
+        thread.execute(() -> {
+            write();
+            file.close();
+            thread.shutdownNow();
+        });
         try {
             if (thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
                     && !batch.hasRemaining()) return;

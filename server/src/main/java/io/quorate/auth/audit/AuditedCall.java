@@ -142,10 +142,9 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             log.onLoop(() -> outcomes.forEach(this::endOperation));
         } else if (!hasResponded) {
             hasResponded = true;
-            log.onLoop(
-                    () -> {
-                        if (!isEnded) write(name, subject, OK);
-                    });
+            log.onLoop(() -> {
+                if (!isEnded) write(name, subject, OK);
+            });
         }
         super.sendMessage(response);
     }

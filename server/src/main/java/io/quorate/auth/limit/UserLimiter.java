@@ -66,10 +66,8 @@ public final class UserLimiter {
     public void forgetIdleExternalUsers() {
         long since = nowNanos() - EXTERNAL_IDLE_NANOS;
         users.entrySet()
-                .removeIf(
-                        entry ->
-                                Caller.isExternal(entry.getKey())
-                                        && entry.getValue().isIdleSince(since));
+                .removeIf(entry ->
+                        Caller.isExternal(entry.getKey()) && entry.getValue().isIdleSince(since));
     }
 
     long nowNanos() {

@@ -135,12 +135,11 @@ public record KvdConfig(
         /** Where clients reach the keyspaces' ports. A wildcard gets the advertised client host. */
         public Map<String, String> advertisedEtcd() {
             var all = new TreeMap<String, String>();
-            etcdListen.forEach(
-                    (name, at) ->
-                            all.put(
-                                    name,
-                                    (at.isWildcard() ? at.withHost(advertiseClient.host()) : at)
-                                            .toString()));
+            etcdListen.forEach((name, at) ->
+                    all.put(
+                            name,
+                            (at.isWildcard() ? at.withHost(advertiseClient.host()) : at)
+                                    .toString()));
             return all;
         }
     }
@@ -306,10 +305,9 @@ public record KvdConfig(
         var voters = new TreeMap<NodeId, String>();
         var learners = new TreeMap<NodeId, String>();
         cluster.initialMembers()
-                .forEach(
-                        (member, address) ->
-                                (cluster.initialLearners().contains(member) ? learners : voters)
-                                        .put(member, address.toString()));
+                .forEach((member, address) ->
+                        (cluster.initialLearners().contains(member) ? learners : voters)
+                                .put(member, address.toString()));
         return Members.settled(voters, learners);
     }
 

@@ -86,9 +86,8 @@ public final class ClusterConsole implements Console {
     }
 
     private InternalClient clientOf(Optional<Visitor> visitor) {
-        return visitor.map(
-                        eachVisitor ->
-                                client.onBehalfOf(eachVisitor.address(), eachVisitor.secret()))
+        return visitor.map(eachVisitor ->
+                        client.onBehalfOf(eachVisitor.address(), eachVisitor.secret()))
                 .orElse(client);
     }
 
@@ -113,18 +112,17 @@ public final class ClusterConsole implements Console {
     private static CompletionStage<StatusResponse> queryStatus(
             Peer peer, CompletionStage<MemberStatus> status) {
         long startNanos = System.nanoTime();
-        return status.handle(
-                (said, failure) -> {
-                    long nanos = System.nanoTime() - startNanos;
-                    if (failure == null && said.id().equals(peer.id())) {
-                        return new StatusResponse(peer, Optional.of(said), "", nanos);
-                    }
-                    String why =
-                            failure == null
-                                    ? said.id() + " answers at its address"
-                                    : String.valueOf(AccessRefusal.unwrap(failure).getMessage());
-                    return new StatusResponse(peer, Optional.empty(), why, nanos);
-                });
+        return status.handle((said, failure) -> {
+            long nanos = System.nanoTime() - startNanos;
+            if (failure == null && said.id().equals(peer.id())) {
+                return new StatusResponse(peer, Optional.of(said), "", nanos);
+            }
+            String why =
+                    failure == null
+                            ? said.id() + " answers at its address"
+                            : String.valueOf(AccessRefusal.unwrap(failure).getMessage());
+            return new StatusResponse(peer, Optional.empty(), why, nanos);
+        });
     }
 
     private String json(StatusResponse own, List<StatusResponse> others) {

@@ -50,11 +50,10 @@ record ClusterStats(InternalClient client, NodeId self, Directory directory) {
         List<CompletableFuture<Report>> reports =
                 members.stream().map(member -> ask(member, samplesMax)).toList();
         return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        _ -> {
-                            reports.forEach(report -> report.join().write(json));
-                            return json.endList().end().toString();
-                        });
+                .thenApply(_ -> {
+                    reports.forEach(report -> report.join().write(json));
+                    return json.endList().end().toString();
+                });
     }
 
     /** Ignores a response from another member that has taken this member's address. */
@@ -64,16 +63,13 @@ record ClusterStats(InternalClient client, NodeId self, Directory directory) {
                 id.equals(self.name())
                         ? client.measure(samplesMax)
                         : client.measure(member, samplesMax);
-        return response.thenApply(
-                        said ->
-                                said.id().equals(id)
-                                        ? new Report(id, Optional.of(said), "")
-                                        : Report.missing(id, said.id() + " answers at its address"))
-                .exceptionally(
-                        failure ->
-                                Report.missing(
-                                        id,
-                                        String.valueOf(AccessRefusal.unwrap(failure).getMessage())))
+        return response.thenApply(said ->
+                        said.id().equals(id)
+                                ? new Report(id, Optional.of(said), "")
+                                : Report.missing(id, said.id() + " answers at its address"))
+                .exceptionally(failure ->
+                        Report.missing(
+                                id, String.valueOf(AccessRefusal.unwrap(failure).getMessage())))
                 .toCompletableFuture();
     }
 

@@ -51,13 +51,12 @@ public record ConsoleAuthority(
 
     private static <T> CompletionStage<T> translate(
             CompletionStage<T> call, Predicate<CallFailedException> isRefusal) {
-        return call.exceptionallyCompose(
-                failure -> {
-                    if (AccessRefusal.unwrap(failure) instanceof CallFailedException failed
-                            && isRefusal.test(failed))
-                        return CompletableFuture.failedStage(refusal(failed));
-                    return CompletableFuture.failedStage(failure);
-                });
+        return call.exceptionallyCompose(failure -> {
+            if (AccessRefusal.unwrap(failure) instanceof CallFailedException failed
+                    && isRefusal.test(failed))
+                return CompletableFuture.failedStage(refusal(failed));
+            return CompletableFuture.failedStage(failure);
+        });
     }
 
     private static AccessRefusal refusal(CallFailedException failed) {

@@ -111,17 +111,15 @@ record NodeStatsJson(NodeId self, JsonText json) {
     private void tenant(KeyspaceSample tenant) {
         json.object().field("keyspace", tenant.name());
         tenant.held()
-                .ifPresent(
-                        keyspace ->
-                                json.field("keys", keyspace.usage().keys())
-                                        .field("bytes", keyspace.usage().bytes())
-                                        .field("bytesMax", keyspace.limits().bytesMax()));
+                .ifPresent(keyspace ->
+                        json.field("keys", keyspace.usage().keys())
+                                .field("bytes", keyspace.usage().bytes())
+                                .field("bytesMax", keyspace.limits().bytesMax()));
         tenant.calls()
-                .ifPresent(
-                        stats ->
-                                json.field("calls", stats.count())
-                                        .field("timed", stats.responses())
-                                        .field("seconds", stats.seconds()));
+                .ifPresent(stats ->
+                        json.field("calls", stats.count())
+                                .field("timed", stats.responses())
+                                .field("seconds", stats.seconds()));
         json.end();
     }
 

@@ -43,11 +43,10 @@ record PlacementJson(JsonText json) {
         json.object("partition").field("index", partition.index());
         partition
                 .contents()
-                .ifPresent(
-                        contents ->
-                                json.field("keys", contents.usage().keys())
-                                        .field("bytes", contents.usage().bytes())
-                                        .field("revision", contents.revision()));
+                .ifPresent(contents ->
+                        json.field("keys", contents.usage().keys())
+                                .field("bytes", contents.usage().bytes())
+                                .field("revision", contents.revision()));
         json.end();
     }
 

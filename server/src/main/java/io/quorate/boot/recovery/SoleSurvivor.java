@@ -230,10 +230,9 @@ public final class SoleSurvivor {
     private String describeHole(Members alone) {
         List<String> kept =
                 replicas.logs.stream()
-                        .map(
-                                log ->
-                                        "group %s up to entry %s"
-                                                .formatted(log.group().value(), log.last().index()))
+                        .map(log ->
+                                "group %s up to entry %s"
+                                        .formatted(log.group().value(), log.last().index()))
                         .toList();
         return ("%s goes on as the only member, although its journal is damaged (%s). It has"
                         + " kept %s. Later writes are lost, also in quorum keyspaces, and"

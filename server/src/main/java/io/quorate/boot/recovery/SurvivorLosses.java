@@ -72,10 +72,9 @@ record SurvivorLosses(
         return lost.contains(group)
                 || directory
                         .find(group)
-                        .filter(
-                                location ->
-                                        location.replicaOn(self).isEmpty()
-                                                || location.isLostWithAllBut(List.of(self)))
+                        .filter(location ->
+                                location.replicaOn(self).isEmpty()
+                                        || location.isLostWithAllBut(List.of(self)))
                         .isPresent();
     }
 
@@ -98,9 +97,8 @@ record SurvivorLosses(
     List<Command> ringRecoveries() {
         return directory.locations().stream()
                 .filter(location -> location.ring().isPresent())
-                .<Command>map(
-                        location ->
-                                new Command.ChangeRing(location.group(), new RingChange.Recover()))
+                .<Command>map(location ->
+                        new Command.ChangeRing(location.group(), new RingChange.Recover()))
                 .toList();
     }
 

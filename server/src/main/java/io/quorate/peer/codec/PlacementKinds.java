@@ -23,10 +23,8 @@ final class PlacementKinds {
                             wire.setPlacement(Payloads.toWire(PlacementCodec.encode(message))),
                     wire ->
                             PlacementCodec.decode(Payloads.fromWire(wire.getPlacement()))
-                                    .orElseThrow(
-                                            () ->
-                                                    new MalformedMessage(
-                                                            "no message about placement")));
+                                    .orElseThrow(() ->
+                                            new MalformedMessage("no message about placement")));
 
     static final MessageKind<TxnUpdate> TXN_UPDATE =
             new MessageKind<>(
@@ -36,10 +34,8 @@ final class PlacementKinds {
                             wire.setTxnUpdate(Payloads.toWire(TxnUpdateCodec.encode(update))),
                     wire ->
                             TxnUpdateCodec.decode(Payloads.fromWire(wire.getTxnUpdate()))
-                                    .orElseThrow(
-                                            () ->
-                                                    new MalformedMessage(
-                                                            "no update about transactions")));
+                                    .orElseThrow(() ->
+                                            new MalformedMessage("no update about transactions")));
 
     private PlacementKinds() {}
 

@@ -347,14 +347,12 @@ class NodeLoopTest {
                             () -> steps.get() * 10_000_000L);
             Replica replica = replica(new Counting(), node);
             node.run(() -> node.scheduler().register(GroupId.FIRST, replica));
-            node.start(
-                    _ -> {
-                        if (passes.incrementAndGet() == 5)
-                            assertDoesNotThrow(
-                                    () -> sender.send(new DatagramPacket(new byte[1], 1, address)));
-                        if (!passesAtRead.isDone())
-                            node.post(GroupId.FIRST, new ReplicaInput.Tick());
-                    });
+            node.start(_ -> {
+                if (passes.incrementAndGet() == 5)
+                    assertDoesNotThrow(
+                            () -> sender.send(new DatagramPacket(new byte[1], 1, address)));
+                if (!passesAtRead.isDone()) node.post(GroupId.FIRST, new ReplicaInput.Tick());
+            });
 
             int read = passesAtRead.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             assertTrue(read <= 7, "read after pass " + read);

@@ -56,11 +56,9 @@ final class ApplyBenchmark {
             benchmark.round("create", KEYS, true);
             for (int i = 1; i < ROUNDS; i++) benchmark.round("overwrite", puts, false);
             for (ColumnFamily family : EnumSet.range(ColumnFamily.LATEST, ColumnFamily.META))
-                store.readProperty(
-                                db ->
-                                        db.getProperty(
-                                                store.handle(family),
-                                                "rocksdb.cfstats-no-file-histogram"))
+                store.readProperty(db ->
+                                db.getProperty(
+                                        store.handle(family), "rocksdb.cfstats-no-file-histogram"))
                         .ifPresent(System.out::println);
         }
     }

@@ -92,11 +92,9 @@ final class BlobFilesTest {
     }
 
     private void delete(IntPredicate isDeleted) {
-        write(
-                batch -> {
-                    for (int i = 0; i < COUNT; i++)
-                        if (isDeleted.test(i)) batch.delete(VALUES, key(i));
-                });
+        write(batch -> {
+            for (int i = 0; i < COUNT; i++) if (isDeleted.test(i)) batch.delete(VALUES, key(i));
+        });
     }
 
     private List<Path> files(String suffix) throws IOException {
@@ -109,16 +107,15 @@ final class BlobFilesTest {
     @Test
     void aBatchWithLargeValuesKeepsTheOrderOfItsChanges() {
         store.addValues();
-        write(
-                batch -> {
-                    for (ColumnFamily family : List.of(VALUES, ColumnFamily.LATEST)) {
-                        for (int i = 1; i <= 5; i++) batch.put(family, key(i), value(i));
-                        batch.delete(family, key(1));
-                        batch.deleteRange(family, key(2), key(4));
-                        batch.put(family, key(3), Bytes.EMPTY);
-                        batch.put(family, key(4), key(7), key(8), key(9));
-                    }
-                });
+        write(batch -> {
+            for (ColumnFamily family : List.of(VALUES, ColumnFamily.LATEST)) {
+                for (int i = 1; i <= 5; i++) batch.put(family, key(i), value(i));
+                batch.delete(family, key(1));
+                batch.deleteRange(family, key(2), key(4));
+                batch.put(family, key(3), Bytes.EMPTY);
+                batch.put(family, key(4), key(7), key(8), key(9));
+            }
+        });
         write(batch -> batch.put(VALUES, key(6), key(6)));
         for (ColumnFamily family : List.of(VALUES, ColumnFamily.LATEST)) {
             assertEquals(

@@ -67,11 +67,10 @@ class DamagedStoreTest {
         try (RocksStore store = damagedStore()) {
             assertTrue(write(store));
             var _ =
-                    store.readProperty(
-                            db ->
-                                    assertThrows(
-                                            RocksDBException.class,
-                                            () -> db.compactRange(store.handle(LATEST))));
+                    store.readProperty(db ->
+                            assertThrows(
+                                    RocksDBException.class,
+                                    () -> db.compactRange(store.handle(LATEST))));
             assertFalse(write(store));
             assertTrue(store.damage().orElseThrow().contains(table.toString()));
         }

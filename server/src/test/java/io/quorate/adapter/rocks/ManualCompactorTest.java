@@ -79,11 +79,10 @@ final class ManualCompactorTest {
     }
 
     private void removeAllButOne() {
-        write(
-                batch -> {
-                    for (int i = 1; i < VALUES; i++) batch.delete(ColumnFamily.LATEST, key(i));
-                    batch.deleteRange(ColumnFamily.CHANGES, key(0), key(VALUES - 1));
-                });
+        write(batch -> {
+            for (int i = 1; i < VALUES; i++) batch.delete(ColumnFamily.LATEST, key(i));
+            batch.deleteRange(ColumnFamily.CHANGES, key(0), key(VALUES - 1));
+        });
     }
 
     private void awaitSpace() {
@@ -131,11 +130,10 @@ final class ManualCompactorTest {
     @EnumSource(names = {"CHANGES", "HISTORY"})
     void allRemovedRangesOfABatchAreGivenBack(ColumnFamily family) {
         fill(family);
-        write(
-                batch -> {
-                    batch.deleteRange(family, key(1), key(VALUES - 2));
-                    batch.deleteRange(family, key(VALUES - 1), key(VALUES));
-                });
+        write(batch -> {
+            batch.deleteRange(family, key(1), key(VALUES - 2));
+            batch.deleteRange(family, key(VALUES - 1), key(VALUES));
+        });
         store.compactNow();
         assertTrue(store.bytes() < 3 << 20, store.bytes() + " bytes");
     }
@@ -146,14 +144,13 @@ final class ManualCompactorTest {
     void aStoreWithoutGarbageIsNotWrittenAnew(int keyBytes, int valueBytes, int rows)
             throws IOException {
         var random = new Random(1);
-        write(
-                batch -> {
-                    for (int i = 0; i < rows; i++) {
-                        byte[] key = new byte[keyBytes];
-                        random.nextBytes(key);
-                        batch.put(ColumnFamily.LATEST, Bytes.wrap(key), MIB.slice(0, valueBytes));
-                    }
-                });
+        write(batch -> {
+            for (int i = 0; i < rows; i++) {
+                byte[] key = new byte[keyBytes];
+                random.nextBytes(key);
+                batch.put(ColumnFamily.LATEST, Bytes.wrap(key), MIB.slice(0, valueBytes));
+            }
+        });
         store.flush();
         Set<Path> before = tableFiles();
         store.compactNow();

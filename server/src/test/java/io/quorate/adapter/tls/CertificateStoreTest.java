@@ -224,12 +224,10 @@ final class CertificateStoreTest {
         swap(1, pairs.get(1));
         whole.add(source.read());
         var kubelet =
-                new FutureTask<>(
-                        () -> {
-                            for (int round = 2; round < 300; round++)
-                                swap(round, pairs.get(round % 2));
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    for (int round = 2; round < 300; round++) swap(round, pairs.get(round % 2));
+                    return true;
+                });
         Thread.ofPlatform().start(kubelet);
         while (!kubelet.isDone()) assertTrue(whole.contains(source.read()));
         assertTrue(kubelet.get());

@@ -255,13 +255,9 @@ final class LoadingCallsTest {
 
     @Test
     void aRefusalNamesItsCause() throws Exception {
-        done(
-                () ->
-                        KeyspacesGrpc.newBlockingV2Stub(channel)
-                                .create(
-                                        keyspace("carts")
-                                                .setReplication(Replication.QUORUM)
-                                                .build()));
+        done(() ->
+                KeyspacesGrpc.newBlockingV2Stub(channel)
+                        .create(keyspace("carts").setReplication(Replication.QUORUM).build()));
         load(begin());
         assertRefused("only a keyspace with a group of its own", begin().setContext(in("")));
         assertRefused("use a consensus keyspace", begin().setContext(in("carts")));

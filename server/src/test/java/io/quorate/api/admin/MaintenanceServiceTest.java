@@ -393,11 +393,10 @@ final class MaintenanceServiceTest {
 
         @Override
         public void release(Bytes snapshot) {
-            done(
-                    () -> {
-                        shelf.release(snapshot);
-                        return snapshot;
-                    });
+            done(() -> {
+                shelf.release(snapshot);
+                return snapshot;
+            });
         }
 
         private static <T> T done(Callable<T> work) {

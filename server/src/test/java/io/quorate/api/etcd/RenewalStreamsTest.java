@@ -89,14 +89,13 @@ final class RenewalStreamsTest {
         final RenewalStreams.RenewalCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =
                 streams.open(this, first);
         final Listener<LeaseKeepAliveRequest> listener =
-                stream.start(
-                        _ ->
-                                new Listener<>() {
-                                    @Override
-                                    public void onCancel() {
-                                        events.add("the handler is cancelled");
-                                    }
-                                });
+                stream.start(_ ->
+                        new Listener<>() {
+                            @Override
+                            public void onCancel() {
+                                events.add("the handler is cancelled");
+                            }
+                        });
 
         Client in(SelectedKeyspace keyspace, EtcdGroup group) {
             stream.routedTo(new EtcdNode(null, null, null, first, group, keyspace, null, 7, 1, ""));

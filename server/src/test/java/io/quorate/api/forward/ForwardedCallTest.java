@@ -105,10 +105,9 @@ final class ForwardedCallTest {
     /** An error of the API would say that the unanswered writes were not done. */
     @Test
     void aStreamOfWritesThatBreaksWhileItIsEndedGetsNoRefusal() {
-        inGroup(
-                () ->
-                        forward(unreadStream(KvGrpc.getPipelineMethod()))
-                                .endEarly(new Failure.ShuttingDown()));
+        inGroup(() ->
+                forward(unreadStream(KvGrpc.getPipelineMethod()))
+                        .endEarly(new Failure.ShuttingDown()));
         loop.run(() -> fromLeader.onClose(Status.UNAVAILABLE, new Metadata()));
 
         assertEquals(Status.Code.UNAVAILABLE, streamEnd.orElseThrow().getStatus().getCode());
@@ -126,25 +125,23 @@ final class ForwardedCallTest {
                         ends.add(status.asRuntimeException(trailers));
                     }
                 };
-        loop.run(
-                () -> {
-                    var relay = forward(client);
-                    relay.onHalfClose();
-                    fromLeader.onClose(ofLeader.getStatus(), ofLeader.getTrailers());
-                });
+        loop.run(() -> {
+            var relay = forward(client);
+            relay.onHalfClose();
+            fromLeader.onClose(ofLeader.getStatus(), ofLeader.getTrailers());
+        });
         return GrpcErrors.detail(ends.getFirst()).getReason();
     }
 
     private void assertAfterARequest(
             Consumer<ForwardedCall<PutRequest, PutResponse>> then, String... expected) {
-        loop.run(
-                () -> {
-                    var relay = forward(new RecordingServerCall());
-                    toLeader.clear();
-                    relay.onMessage(PutRequest.getDefaultInstance());
-                    then.accept(relay);
-                    assertEquals(List.of(expected), toLeader);
-                });
+        loop.run(() -> {
+            var relay = forward(new RecordingServerCall());
+            toLeader.clear();
+            relay.onMessage(PutRequest.getDefaultInstance());
+            then.accept(relay);
+            assertEquals(List.of(expected), toLeader);
+        });
     }
 
     /** Runs a step on the loop, in a call of a group that this member forwards. */

@@ -112,10 +112,8 @@ final class ForwarderTest {
                 onLoopback()
                         .bossEventLoopGroup(loop.loop)
                         .workerEventLoopGroup(loop.loop)
-                        .channelFactory(
-                                () ->
-                                        Sockets.server(
-                                                new ConnectionTracker(1, _ -> {}, () -> false)))
+                        .channelFactory(() ->
+                                Sockets.server(new ConnectionTracker(1, _ -> {}, () -> false)))
                         .directExecutor()
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop.loop))
@@ -230,13 +228,11 @@ final class ForwarderTest {
                         new GroupId(2), member, ReplicaSet.of(1, Members.NONE), false);
         var headers = new Metadata();
         headers.put(KeyspaceHeader.KEY, "orders");
-        loop.run(
-                () -> {
-                    var put =
-                            dispatcher.forwarder().start(route, new RecordingServerCall(), headers);
-                    put.onMessage(PutRequest.getDefaultInstance());
-                    put.onHalfClose();
-                });
+        loop.run(() -> {
+            var put = dispatcher.forwarder().start(route, new RecordingServerCall(), headers);
+            put.onMessage(PutRequest.getDefaultInstance());
+            put.onHalfClose();
+        });
 
         Metadata arrived = forwardedHeaders.poll(30, TimeUnit.SECONDS);
         assertTrue(arrived != null, "nothing handed on within 30 s");

@@ -41,18 +41,17 @@ final class ForwardingChannelsTest {
 
     @Test
     void eachLeaderHasOneChannelWhichFollowsItsAddress() {
-        loop.run(
-                () -> {
-                    ForwardingChannels.Target first = wayTo("n1", "127.0.0.1:7201");
-                    assertSame(first, wayTo("n1", "127.0.0.1:7201"));
-                    ForwardingChannels.Target second = wayTo("n2", "127.0.0.1:7202");
-                    assertSame(first, wayTo("n1", "127.0.0.1:7201"));
-                    ForwardingChannels.Target moved = wayTo("n2", "127.0.0.1:7302");
-                    assertTrue(second.channel().isShutdown());
-                    assertFalse(moved.channel().isShutdown());
-                    wayTo("n3", "127.0.0.1:7302");
-                    line.close();
-                    assertTrue(first.channel().isShutdown() && moved.channel().isShutdown());
-                });
+        loop.run(() -> {
+            ForwardingChannels.Target first = wayTo("n1", "127.0.0.1:7201");
+            assertSame(first, wayTo("n1", "127.0.0.1:7201"));
+            ForwardingChannels.Target second = wayTo("n2", "127.0.0.1:7202");
+            assertSame(first, wayTo("n1", "127.0.0.1:7201"));
+            ForwardingChannels.Target moved = wayTo("n2", "127.0.0.1:7302");
+            assertTrue(second.channel().isShutdown());
+            assertFalse(moved.channel().isShutdown());
+            wayTo("n3", "127.0.0.1:7302");
+            line.close();
+            assertTrue(first.channel().isShutdown() && moved.channel().isShutdown());
+        });
     }
 }

@@ -162,10 +162,8 @@ final class HttpUsersTest {
         try (var own = new NodeWithUsers(directory)) {
             assertEquals(0, own.metric("anonymous_calls_total"));
             assertEquals(200, own.get("/metrics", "").status());
-            GrpcCalls.done(
-                    () ->
-                            KvGrpc.newBlockingV2Stub(own.anonymous())
-                                    .put(GrpcCalls.put("", "k").build()));
+            GrpcCalls.done(() ->
+                    KvGrpc.newBlockingV2Stub(own.anonymous()).put(GrpcCalls.put("", "k").build()));
             assertEquals(2, own.metric("anonymous_calls_total"));
             own.revokeRole("anonymous", "unrestricted");
             assertEquals(401, own.get("/metrics", "").status());

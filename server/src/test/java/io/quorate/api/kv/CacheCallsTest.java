@@ -167,10 +167,9 @@ final class CacheCallsTest {
                     () ->
                             IntStream.range(2, asked.size())
                                     .mapToLong(i -> asked.get(i) - asked.get(i - 1))
-                                    .anyMatch(
-                                            nanos ->
-                                                    Math.abs(nanos - SHORT.toNanos() / 3)
-                                                            < SHORT.toNanos() / 20));
+                                    .anyMatch(nanos ->
+                                            Math.abs(nanos - SHORT.toNanos() / 3)
+                                                    < SHORT.toNanos() / 20));
         }
     }
 

@@ -340,11 +340,10 @@ final class PartitionCallsTest {
         Txn across =
                 Txn.putAll(keys.stream().collect(Collectors.toMap(key -> key, _ -> Bytes.EMPTY)));
         assertRefused(Reason.UNSUPPORTED, "use transact", () -> users.txn(across));
-        users.transact(
-                txn -> {
-                    for (Bytes key : keys) txn.put(key, txn.get(keys.getLast()).orElseThrow());
-                    return keys;
-                });
+        users.transact(txn -> {
+            for (Bytes key : keys) txn.put(key, txn.get(keys.getLast()).orElseThrow());
+            return keys;
+        });
         for (Bytes key : keys)
             assertEquals(keys.getLast(), users.get(key).kv().orElseThrow().value());
 

@@ -161,10 +161,8 @@ final class RingBatchesTest {
                 "the denied put has its line",
                 () ->
                         Files.readAllLines(audit).stream()
-                                .anyMatch(
-                                        line ->
-                                                line.matches(
-                                                        ".*(?=.*Kv.Put)(?=.*\"k1\").*DENIED.*")));
+                                .anyMatch(line ->
+                                        line.matches(".*(?=.*Kv.Put)(?=.*\"k1\").*DENIED.*")));
     }
 
     @Test

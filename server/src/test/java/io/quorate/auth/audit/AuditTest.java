@@ -147,15 +147,14 @@ final class AuditTest {
                             + "'outcome':'OK'");
 
             var dryRun = PromoteSiteRequest.newBuilder().setSite("west").setDryRun(true).build();
-            refusal(
-                    () ->
-                            StandbyGrpc.newBlockingV2Stub(
-                                            node.as(
-                                                    GrpcCalls.signIn(
-                                                            node.anonymous(),
-                                                            "root",
-                                                            NodeWithUsers.ROOT_PASSWORD)))
-                                    .promote(dryRun));
+            refusal(() ->
+                    StandbyGrpc.newBlockingV2Stub(
+                                    node.as(
+                                            GrpcCalls.signIn(
+                                                    node.anonymous(),
+                                                    "root",
+                                                    NodeWithUsers.ROOT_PASSWORD)))
+                            .promote(dryRun));
             awaitLine(
                     file,
                     "'user':'root',"
@@ -166,10 +165,8 @@ final class AuditTest {
 
             refusal(() -> signIn(node.anonymous(), "mistyped", "mistyped"));
             awaitLine(file, from + "'call':'Auth.SignIn','outcome':'UNAUTHENTICATED'");
-            refusal(
-                    () ->
-                            KvGrpc.newBlockingV2Stub(node.as("qk_unknown"))
-                                    .get(get("", "k").build()));
+            refusal(() ->
+                    KvGrpc.newBlockingV2Stub(node.as("qk_unknown")).get(get("", "k").build()));
             awaitLine(file, from + "'call':'Kv.Get','outcome':'UNAUTHENTICATED'");
 
             var pipeline = KvGrpc.newBlockingV2Stub(node.as(app)).pipeline();

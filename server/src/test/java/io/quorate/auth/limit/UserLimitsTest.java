@@ -136,10 +136,9 @@ final class UserLimitsTest {
             var locks = LocksGrpc.newBlockingV2Stub(user);
             leases.grant(GrantLeaseRequest.newBuilder().setLease(7).setTtlMs(600_000).build());
             var lock = LockRequest.newBuilder().setName(GrpcCalls.bytes("jobs")).setLease(7);
-            awaitServed(
-                    () ->
-                            lock.setCreateRevision(
-                                    locks.lock(lock.build()).getFence().getCreateRevision()));
+            awaitServed(() ->
+                    lock.setCreateRevision(
+                            locks.lock(lock.build()).getFence().getCreateRevision()));
             var campaign =
                     CampaignRequest.newBuilder()
                             .setName(lock.getName())
@@ -152,12 +151,11 @@ final class UserLimitsTest {
                     PipelineRequest.newBuilder()
                             .addAllOperations(Collections.nCopies(60, operation))
                             .build();
-            awaitServed(
-                    () -> {
-                        var pipeline = KvGrpc.newBlockingV2Stub(user).pipeline();
-                        pipeline.write(minuteOfRequests);
-                        return pipeline.read();
-                    });
+            awaitServed(() -> {
+                var pipeline = KvGrpc.newBlockingV2Stub(user).pipeline();
+                pipeline.write(minuteOfRequests);
+                return pipeline.read();
+            });
             assertOverloaded("requests a second", () -> read(user));
 
             assertTrue(locks.lock(lock.build()).getHeld());

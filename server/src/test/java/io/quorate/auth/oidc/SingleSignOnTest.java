@@ -169,12 +169,11 @@ final class SingleSignOnTest {
             }
         }
         ada.exactlyOnce().put(utf8("shop/once"), VALUE);
-        ada.transact(
-                txn -> {
-                    for (String keyspace : List.of("default", "orders"))
-                        txn.keyspace(keyspace).put(utf8("shop/both"), VALUE);
-                    return true;
-                });
+        ada.transact(txn -> {
+            for (String keyspace : List.of("default", "orders"))
+                txn.keyspace(keyspace).put(utf8("shop/both"), VALUE);
+            return true;
+        });
         assertTrue(root.keyspace("orders").get(utf8("shop/both")).kv().isPresent());
         var etcdHeaders = new Metadata();
         etcdHeaders.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);

@@ -54,16 +54,16 @@ class ConfigFileTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        data_dir: /d       | c line 2: unknown key 'data_dir'; did you mean data-dir?
-        KVD_ID: n1         | c line 2: unknown key 'KVD_ID'
-        colour: red        | c line 2: unknown key 'colour'
-        [node]             | c line 2: '[node]' is neither
-        heartbeat 50ms     | c line 2: 'heartbeat 50ms' is neither
-        : x                | c line 2: ': x' is neither
-        id: n2             | c line 2: id is given before, in c line 1
-        data-dir: "/d"     | c line 2: data-dir has a value in quotes: leave them out
-        config: other      | c line 2: a config file cannot name another
-        """)
+                    data_dir: /d       | c line 2: unknown key 'data_dir'; did you mean data-dir?
+                    KVD_ID: n1         | c line 2: unknown key 'KVD_ID'
+                    colour: red        | c line 2: unknown key 'colour'
+                    [node]             | c line 2: '[node]' is neither
+                    heartbeat 50ms     | c line 2: 'heartbeat 50ms' is neither
+                    : x                | c line 2: ': x' is neither
+                    id: n2             | c line 2: id is given before, in c line 1
+                    data-dir: "/d"     | c line 2: data-dir has a value in quotes: leave them out
+                    config: other      | c line 2: a config file cannot name another
+                    """)
     void aBadLineIsNamedWithItsNumber(String line, String problem) {
         ConfigFile file = ConfigFile.parse("c", "id: n1\n" + line + "\n");
         assertEquals(1, file.problems().size());

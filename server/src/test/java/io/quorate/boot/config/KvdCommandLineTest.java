@@ -269,86 +269,86 @@ class KvdCommandLineTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        --colour red                       | unknown flag '--colour'
-        --datadir d                        | unknown flag '--datadir'; did you mean --data-dir?
-        --hartbeat=50ms                    | unknown flag '--hartbeat'; did you mean --heartbeat?
-        start                              | unknown argument 'start': kvd takes flags alone
-        --id                               | --id has no value; it wants NAME
-        --id --data-dir d                  | --id has no value; it wants NAME
-        --id n1 --id n1                    | --id is given twice
-        --id=                              | --id: is empty; it wants NAME
-        --id a/b                           | --id: 'a/b' is not a name of 1 to 64
-        --cluster-name é                   | --cluster-name: 'é' is not a name
-        --id n4 --initial-cluster n1=h:1   | --id: 'n4' is not in the initial cluster [n1]
-        --initial-cluster n1=h:1,n2=h:2    | --id: with --initial-cluster, say which of [n1, n2]
-        --initial-cluster n1               | --initial-cluster: 'n1' is not NAME=HOST:PORT
-        --initial-cluster n1=h:1,          | --initial-cluster: '' is not NAME=HOST:PORT
-        --initial-cluster n1=h:1,n1=h:2    | --initial-cluster: names n1 twice
-        --initial-cluster n1=h:1,n2=H:1    | gives n1 and n2 the same address, h:1
-        --initial-cluster n1=[::1]:1,n2=[0::1]:1     | gives n1 and n2 the same address
-        --initial-cluster n1=localhost:1,n2=127.0.0.1:1 | gives n1 and n2 the same address
-        --initial-cluster n1=0.0.0.0:1     | stands for every interface, which nobody can dial
-        --initial-cluster n1=[::]:1        | stands for every interface, which nobody can dial
-        --initial-cluster n1=h:0           | 'h:0' has port 0, which nobody can dial
-        --id a --initial-cluster a=h:1,b=h:2,c=h:3,d=h:4,e=h:5,f=h:6,g=h:7,h=h:8,i=h:9,j=h:10 | the most is 9
-        --initial-learners n2              | names a node that is not in --initial-cluster
-        --peer-listen 127.0.0.1:0          | has port 0, but the other members must know the port
-        --client-listen 127.0.0.1:0        | has port 0: add --advertise-client, or nobody can be told
-        --client-listen 127.0.0.1          | '127.0.0.1' has no port: write HOST:PORT
-        --client-listen 127.0.0.1:         | '127.0.0.1:' has no port: write HOST:PORT
-        --client-listen :7101              | has no host: write 0.0.0.0:7101 for every interface
-        --client-listen 127.0.0.1:65536    | a port that is not a number from 0 to 65535
-        --client-listen 127.0.0.1:-1       | a port that is not a number from 0 to 65535
-        --client-listen 127.0.0.1:http     | a port that is not a number from 0 to 65535
-        --client-listen 127.0.0.1:٧١       | a port that is not a number from 0 to 65535
-        --client-listen 127.0.0.256:1      | has neither an IPv4 address nor a DNS name as host
-        --client-listen 127.1:1            | has neither an IPv4 address nor a DNS name as host
-        --client-listen a..b:1             | has neither an IPv4 address nor a DNS name as host
-        --client-listen ::1:7101           | write an IPv6 address in brackets, as in [::1]:7101
-        --client-listen [::g]:1            | has no valid IPv6 address in its brackets
-        --client-listen http://h:1         | leave out the scheme and the path
-        --client-listen no-such-host.invalid:1 | --client-listen: the host 'no-such-host.invalid' is not known
-        --client-listen 127.0.0.1:7301     | --http-listen: 127.0.0.1:7301 is taken by --client-listen
-        --client-listen 0.0.0.0:7201       | --peer-listen: 127.0.0.1:7201 is taken by --client-listen 0.0.0.0:7201
-        --http-listen localhost:7201       | --http-listen: localhost:7201 is taken by --peer-listen
-        --id n1 --initial-cluster n1=127.0.0.1:1 --peer-listen 127.0.0.1:2 | add --advertise-peer 127.0.0.1:1
-        --id n1 --initial-cluster n1=h:1 --advertise-peer h:2 | h:2 contradicts --initial-cluster, which says h:1
-        --id n1 --initial-cluster n1=h:1 --advertise-peer h:2 | if this node has moved, add --moved-to n1=h:2
-        --id n1 --initial-cluster n1=h:1 --moved-to n1=h:2 --advertise-peer h:1 | h:1 contradicts --moved-to, which says h:2
-        --moved-to n1                      | --moved-to: 'n1' is not NAME=HOST:PORT
-        --moved-to n2=kv_2:1               | --moved-to: 'kv_2:1' is not an address
-        --moved-to n1=0.0.0.0:1            | stands for every interface, which nobody can dial
-        --moved-to n1=h:1,n2=h:1           | gives n1 and n2 the same address, h:1
-        --engine Paxos                     | --engine: 'Paxos' is not an engine; use raft or paxos
-        --engine zab                       | --engine: 'zab' is not an engine; use raft or paxos
-        --heartbeat 50                     | --heartbeat: '50' is not a number and a unit
-        --heartbeat -50ms                  | --heartbeat: '-50ms' is not a number and a unit
-        --heartbeat NaN                    | --heartbeat: 'NaN' is not a number and a unit
-        --heartbeat 1,5s                   | --heartbeat: '1,5s' is not a number and a unit
-        --heartbeat 1w                     | --heartbeat: '1w' is not a number and a unit
-        --history-keep 1w                  | --history-keep: '1w' is not a number and a unit
-        --history-keep 999ms               | --history-keep: '999ms' is not from 1s to 876000h
-        --history-keep 876001h             | --history-keep: '876001h' is not from 1s to 876000h
-        --history-keep -5                  | --history-keep: '-5' is not a number and a unit
-        --history-keep 00                  | --history-keep: '00' is not a number and a unit
-        --heartbeat 0ms                    | --heartbeat: '0ms' is too short: 5ms is the least
-        --heartbeat 150ms                  | --election-timeout: 300ms is not more than twice the heartbeat of 150ms
-        --election-timeout 0s              | --election-timeout: 0s is not more than twice the heartbeat of 50ms
-        --election-timeout 61s             | --election-timeout: '61s' is too long: 60s is the most
-        --election-timeout 999999999999m   | too long
-        --journal-segment-size 64          | '64' is not a whole number and a unit of B, KiB, MiB or GiB
-        --journal-segment-size 64MB        | '64MB' is not a whole number and a unit of B, KiB, MiB or GiB
-        --journal-segment-size 1MiB        | '1MiB' is not from 8MiB to 1GiB
-        --journal-segment-size 999999999999GiB | is not a whole number and a unit
-        --store-cache-size 0B              | '0B' is not from 4MiB to 64GiB
-        --journal-tail 1KiB                | '1KiB' is not from 1MiB to 1024GiB
-        --snapshot-rate 1KiB               | '1KiB' is not from 64KiB to 64GiB
-        --store-memtable-size -1MiB        | '-1MiB' is not a whole number and a unit
-        --log-level loud                   | the levels are error, warn, info, debug, trace
-        --data-dir /proc/version           | --data-dir: '/proc/version' is not a directory
-        --config /no/such                  | cannot read the config file '/no/such': it does not exist
-        --config /proc                     | cannot read the config file '/proc': it is a directory
-        """)
+                    --colour red                       | unknown flag '--colour'
+                    --datadir d                        | unknown flag '--datadir'; did you mean --data-dir?
+                    --hartbeat=50ms                    | unknown flag '--hartbeat'; did you mean --heartbeat?
+                    start                              | unknown argument 'start': kvd takes flags alone
+                    --id                               | --id has no value; it wants NAME
+                    --id --data-dir d                  | --id has no value; it wants NAME
+                    --id n1 --id n1                    | --id is given twice
+                    --id=                              | --id: is empty; it wants NAME
+                    --id a/b                           | --id: 'a/b' is not a name of 1 to 64
+                    --cluster-name é                   | --cluster-name: 'é' is not a name
+                    --id n4 --initial-cluster n1=h:1   | --id: 'n4' is not in the initial cluster [n1]
+                    --initial-cluster n1=h:1,n2=h:2    | --id: with --initial-cluster, say which of [n1, n2]
+                    --initial-cluster n1               | --initial-cluster: 'n1' is not NAME=HOST:PORT
+                    --initial-cluster n1=h:1,          | --initial-cluster: '' is not NAME=HOST:PORT
+                    --initial-cluster n1=h:1,n1=h:2    | --initial-cluster: names n1 twice
+                    --initial-cluster n1=h:1,n2=H:1    | gives n1 and n2 the same address, h:1
+                    --initial-cluster n1=[::1]:1,n2=[0::1]:1     | gives n1 and n2 the same address
+                    --initial-cluster n1=localhost:1,n2=127.0.0.1:1 | gives n1 and n2 the same address
+                    --initial-cluster n1=0.0.0.0:1     | stands for every interface, which nobody can dial
+                    --initial-cluster n1=[::]:1        | stands for every interface, which nobody can dial
+                    --initial-cluster n1=h:0           | 'h:0' has port 0, which nobody can dial
+                    --id a --initial-cluster a=h:1,b=h:2,c=h:3,d=h:4,e=h:5,f=h:6,g=h:7,h=h:8,i=h:9,j=h:10 | the most is 9
+                    --initial-learners n2              | names a node that is not in --initial-cluster
+                    --peer-listen 127.0.0.1:0          | has port 0, but the other members must know the port
+                    --client-listen 127.0.0.1:0        | has port 0: add --advertise-client, or nobody can be told
+                    --client-listen 127.0.0.1          | '127.0.0.1' has no port: write HOST:PORT
+                    --client-listen 127.0.0.1:         | '127.0.0.1:' has no port: write HOST:PORT
+                    --client-listen :7101              | has no host: write 0.0.0.0:7101 for every interface
+                    --client-listen 127.0.0.1:65536    | a port that is not a number from 0 to 65535
+                    --client-listen 127.0.0.1:-1       | a port that is not a number from 0 to 65535
+                    --client-listen 127.0.0.1:http     | a port that is not a number from 0 to 65535
+                    --client-listen 127.0.0.1:٧١       | a port that is not a number from 0 to 65535
+                    --client-listen 127.0.0.256:1      | has neither an IPv4 address nor a DNS name as host
+                    --client-listen 127.1:1            | has neither an IPv4 address nor a DNS name as host
+                    --client-listen a..b:1             | has neither an IPv4 address nor a DNS name as host
+                    --client-listen ::1:7101           | write an IPv6 address in brackets, as in [::1]:7101
+                    --client-listen [::g]:1            | has no valid IPv6 address in its brackets
+                    --client-listen http://h:1         | leave out the scheme and the path
+                    --client-listen no-such-host.invalid:1 | --client-listen: the host 'no-such-host.invalid' is not known
+                    --client-listen 127.0.0.1:7301     | --http-listen: 127.0.0.1:7301 is taken by --client-listen
+                    --client-listen 0.0.0.0:7201       | --peer-listen: 127.0.0.1:7201 is taken by --client-listen 0.0.0.0:7201
+                    --http-listen localhost:7201       | --http-listen: localhost:7201 is taken by --peer-listen
+                    --id n1 --initial-cluster n1=127.0.0.1:1 --peer-listen 127.0.0.1:2 | add --advertise-peer 127.0.0.1:1
+                    --id n1 --initial-cluster n1=h:1 --advertise-peer h:2 | h:2 contradicts --initial-cluster, which says h:1
+                    --id n1 --initial-cluster n1=h:1 --advertise-peer h:2 | if this node has moved, add --moved-to n1=h:2
+                    --id n1 --initial-cluster n1=h:1 --moved-to n1=h:2 --advertise-peer h:1 | h:1 contradicts --moved-to, which says h:2
+                    --moved-to n1                      | --moved-to: 'n1' is not NAME=HOST:PORT
+                    --moved-to n2=kv_2:1               | --moved-to: 'kv_2:1' is not an address
+                    --moved-to n1=0.0.0.0:1            | stands for every interface, which nobody can dial
+                    --moved-to n1=h:1,n2=h:1           | gives n1 and n2 the same address, h:1
+                    --engine Paxos                     | --engine: 'Paxos' is not an engine; use raft or paxos
+                    --engine zab                       | --engine: 'zab' is not an engine; use raft or paxos
+                    --heartbeat 50                     | --heartbeat: '50' is not a number and a unit
+                    --heartbeat -50ms                  | --heartbeat: '-50ms' is not a number and a unit
+                    --heartbeat NaN                    | --heartbeat: 'NaN' is not a number and a unit
+                    --heartbeat 1,5s                   | --heartbeat: '1,5s' is not a number and a unit
+                    --heartbeat 1w                     | --heartbeat: '1w' is not a number and a unit
+                    --history-keep 1w                  | --history-keep: '1w' is not a number and a unit
+                    --history-keep 999ms               | --history-keep: '999ms' is not from 1s to 876000h
+                    --history-keep 876001h             | --history-keep: '876001h' is not from 1s to 876000h
+                    --history-keep -5                  | --history-keep: '-5' is not a number and a unit
+                    --history-keep 00                  | --history-keep: '00' is not a number and a unit
+                    --heartbeat 0ms                    | --heartbeat: '0ms' is too short: 5ms is the least
+                    --heartbeat 150ms                  | --election-timeout: 300ms is not more than twice the heartbeat of 150ms
+                    --election-timeout 0s              | --election-timeout: 0s is not more than twice the heartbeat of 50ms
+                    --election-timeout 61s             | --election-timeout: '61s' is too long: 60s is the most
+                    --election-timeout 999999999999m   | too long
+                    --journal-segment-size 64          | '64' is not a whole number and a unit of B, KiB, MiB or GiB
+                    --journal-segment-size 64MB        | '64MB' is not a whole number and a unit of B, KiB, MiB or GiB
+                    --journal-segment-size 1MiB        | '1MiB' is not from 8MiB to 1GiB
+                    --journal-segment-size 999999999999GiB | is not a whole number and a unit
+                    --store-cache-size 0B              | '0B' is not from 4MiB to 64GiB
+                    --journal-tail 1KiB                | '1KiB' is not from 1MiB to 1024GiB
+                    --snapshot-rate 1KiB               | '1KiB' is not from 64KiB to 64GiB
+                    --store-memtable-size -1MiB        | '-1MiB' is not a whole number and a unit
+                    --log-level loud                   | the levels are error, warn, info, debug, trace
+                    --data-dir /proc/version           | --data-dir: '/proc/version' is not a directory
+                    --config /no/such                  | cannot read the config file '/no/such': it does not exist
+                    --config /proc                     | cannot read the config file '/proc': it is a directory
+                    """)
     void aBadFlagIsRefusedWithAReason(String arguments, String reason) {
         var refused = assertInstanceOf(KvdCommandLine.Action.UsageError.class, read(arguments));
         assertTrue(refused.text().contains(reason), refused.text());

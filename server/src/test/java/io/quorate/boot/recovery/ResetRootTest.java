@@ -63,14 +63,13 @@ final class ResetRootTest {
                     };
             assertTrue(outcomeOf(restart).startsWith("root has the password in"));
             done(() -> signIn(cluster.anonymous(node), "root", "found again"));
-            done(
-                    () ->
-                            cluster.users()
-                                    .setPassword(
-                                            SetPasswordRequest.newBuilder()
-                                                    .setName("root")
-                                                    .setPassword("later")
-                                                    .build()));
+            done(() ->
+                    cluster.users()
+                            .setPassword(
+                                    SetPasswordRequest.newBuilder()
+                                            .setName("root")
+                                            .setPassword("later")
+                                            .build()));
 
             assertTrue(outcomeOf(restart).contains("already"));
             done(() -> signIn(cluster.anonymous(node), "root", "later"));
@@ -94,10 +93,9 @@ final class ResetRootTest {
             AuthGrpc.newBlockingV2Stub(node.as(node.rootKey()))
                     .disable(DisableAuthRequest.getDefaultInstance());
             assertTrue(outcomeOf(restart).contains("users are off"));
-            done(
-                    () ->
-                            AuthGrpc.newBlockingV2Stub(node.anonymous())
-                                    .enable(EnableAuthRequest.getDefaultInstance()));
+            done(() ->
+                    AuthGrpc.newBlockingV2Stub(node.anonymous())
+                            .enable(EnableAuthRequest.getDefaultInstance()));
             assertTrue(outcomeOf(restart).contains("already"));
 
             Files.writeString(file, "\uFEFF in time \r\n");

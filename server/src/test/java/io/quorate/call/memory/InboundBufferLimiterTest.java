@@ -143,10 +143,9 @@ final class InboundBufferLimiterTest {
 
     private long earlyBytes() {
         var sum = new AtomicLong();
-        loop.run(
-                () ->
-                        OpenStream.allOf(connections)
-                                .forEach(open -> sum.addAndGet(open.unconsumedBytes())));
+        loop.run(() ->
+                OpenStream.allOf(connections)
+                        .forEach(open -> sum.addAndGet(open.unconsumedBytes())));
         return sum.get();
     }
 }

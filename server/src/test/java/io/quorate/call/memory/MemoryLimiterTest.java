@@ -237,13 +237,12 @@ final class MemoryLimiterTest {
         var call = new RecordingServerCall();
         Context context = tracer.filterContext(Context.ROOT);
         var requests =
-                context.call(
-                        () ->
-                                new MemoryLimiter(
-                                                memory,
-                                                new GrpcErrors(TestPeers.directory()),
-                                                MemoryLimiterTest::isReadOnly)
-                                        .interceptCall(call, NONE, MemoryLimiterTest::refuse));
+                context.call(() ->
+                        new MemoryLimiter(
+                                        memory,
+                                        new GrpcErrors(TestPeers.directory()),
+                                        MemoryLimiterTest::isReadOnly)
+                                .interceptCall(call, NONE, MemoryLimiterTest::refuse));
         tracer.inboundWireSize(2 * BYTES_MAX);
         requests.onHalfClose();
         assertEquals(List.of(Status.Code.FAILED_PRECONDITION), call.ends);

@@ -82,9 +82,8 @@ public final class Durability {
             boolean mayBeGone =
                     value(last).isEmpty()
                             || writers.get(key).stream()
-                                    .anyMatch(
-                                            writer ->
-                                                    writer.isUnknown() && value(writer).isEmpty());
+                                    .anyMatch(writer ->
+                                            writer.isUnknown() && value(writer).isEmpty());
             if (!mayBeGone) add("lost", replica, key + " is not there", last);
             return;
         }

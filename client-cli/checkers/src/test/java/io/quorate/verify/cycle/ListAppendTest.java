@@ -259,7 +259,8 @@ class ListAppendTest {
                     #0 appended 1 to x, where it was read (#1)
                     #1 appended 2 to y, where it was read (#0)
                     #0 client 1: {append 1 to x; read list y} -> {done; [2]} [1 .. 3]
-                    #1 client 2: {append 2 to y; read list x} -> {done; [1]} [1 .. 3]""",
+                    #1 client 2: {append 2 to y; read list x} -> {done; [1]} [1 .. 3]\
+                """,
                 ListAppend.check(history).toString());
     }
 

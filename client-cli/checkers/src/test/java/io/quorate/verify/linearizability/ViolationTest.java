@@ -234,7 +234,8 @@ class ViolationTest {
                     #1 client 1: put k = v2 -> done [30 .. 40]
                   and leaves v2. What does not fit, and what was under way at the same time:
                     #2 client 2: get k -> v1 [50 .. 60]
-                    #3 client 3: put k = v3 -> done [55 .. 65]""",
+                    #3 client 3: put k = v3 -> done [55 .. 65]\
+                """,
                 anomaly.toString());
     }
 }

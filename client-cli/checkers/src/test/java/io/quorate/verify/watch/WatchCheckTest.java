@@ -220,11 +220,10 @@ class WatchCheckTest {
                                     isAsked ? ended : Optional.empty()));
         }
         List<Shown> shown = new ArrayList<>();
-        revisions.forEach(
-                (revision, events) -> {
-                    if (random.nextInt(3) == 0) shown.add(mark(revision - 1));
-                    shown.add(new Shown.Revision(revision, events));
-                });
+        revisions.forEach((revision, events) -> {
+            if (random.nextInt(3) == 0) shown.add(mark(revision - 1));
+            shown.add(new Shown.Revision(revision, events));
+        });
         return with(asks, shown);
     }
 

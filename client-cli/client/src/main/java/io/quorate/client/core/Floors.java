@@ -101,11 +101,8 @@ public record Floors(
         rings = Collections.unmodifiableSortedMap(new TreeMap<>(rings));
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
         TreeMap<String, SortedMap<String, Long>> copies = new TreeMap<>();
-        vectors.forEach(
-                (keyspace, counters) ->
-                        copies.put(
-                                keyspace,
-                                Collections.unmodifiableSortedMap(new TreeMap<>(counters))));
+        vectors.forEach((keyspace, counters) ->
+                copies.put(keyspace, Collections.unmodifiableSortedMap(new TreeMap<>(counters))));
         if (copies.size() > VECTORS_MAX) {
             throw new IllegalArgumentException(
                     "a session spans at most " + VECTORS_MAX + " quorum keyspaces");

@@ -20,12 +20,11 @@ final class NumberRanges {
             }
         }
         List<Long> union = new ArrayList<>();
-        ends.forEach(
-                (from, to) -> {
-                    int last = union.size() - 1;
-                    if (last < 0 || from > union.get(last)) Collections.addAll(union, from, to);
-                    else union.set(last, Math.max(to, union.get(last)));
-                });
+        ends.forEach((from, to) -> {
+            int last = union.size() - 1;
+            if (last < 0 || from > union.get(last)) Collections.addAll(union, from, to);
+            else union.set(last, Math.max(to, union.get(last)));
+        });
         return List.copyOf(union);
     }
 }

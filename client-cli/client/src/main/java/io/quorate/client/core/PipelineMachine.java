@@ -375,12 +375,11 @@ public final class PipelineMachine<O> {
         note(now, isUnsent ? Reason.UNREACHABLE : Reason.CONNECTION_LOST, what);
         List<PipelineEffect<O>> effects = new ArrayList<>();
         String where = target.address() + ": " + what;
-        pending.streamEnded(
-                lost -> {
-                    lost.lost();
-                    if (lost.kind != CallKind.WRITE || lost.isCompleted) return;
-                    effects.add(fail(lost, Outcome.UNKNOWN, Reason.CONNECTION_LOST, where));
-                });
+        pending.streamEnded(lost -> {
+            lost.lost();
+            if (lost.kind != CallKind.WRITE || lost.isCompleted) return;
+            effects.add(fail(lost, Outcome.UNKNOWN, Reason.CONNECTION_LOST, where));
+        });
         effects.addAll(goOn(now));
         return effects;
     }

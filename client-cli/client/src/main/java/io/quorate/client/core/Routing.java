@@ -181,10 +181,9 @@ public final class Routing {
         book.noteMembers(addresses);
         for (Endpoint endpoint : configured()) {
             if (!book.nodeAt(endpoint).isEmpty()) continue;
-            addresses.forEach(
-                    (node, address) -> {
-                        if (address.equals(endpoint.address())) book.noteNode(endpoint, node);
-                    });
+            addresses.forEach((node, address) -> {
+                if (address.equals(endpoint.address())) book.noteNode(endpoint, node);
+            });
         }
         lookForSilent();
     }
@@ -363,12 +362,11 @@ public final class Routing {
     /** Adopts a leader hint. The client trusts it until that address fails. */
     Optional<Endpoint> learnLeader(LeaderHint hint) {
         Optional<Endpoint> named = endpointOf(hint.address());
-        named.ifPresent(
-                endpoint -> {
-                    leader = endpoint;
-                    leaderNode = hint.node();
-                    book.noteNode(endpoint, hint.node());
-                });
+        named.ifPresent(endpoint -> {
+            leader = endpoint;
+            leaderNode = hint.node();
+            book.noteNode(endpoint, hint.node());
+        });
         return named;
     }
 

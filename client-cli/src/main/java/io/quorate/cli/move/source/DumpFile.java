@@ -89,13 +89,12 @@ public final class DumpFile implements Source {
         Bytes end = prefix.prefixEnd();
         toSkip = after.entries();
         List<String> warnings =
-                parse(
-                        entry -> {
-                            if (entry.key().compareTo(prefix) < 0) return;
-                            if (!end.isEmpty() && entry.key().compareTo(end) >= 0) return;
-                            if (toSkip > 0) toSkip--;
-                            else sink.accept(entry);
-                        });
+                parse(entry -> {
+                    if (entry.key().compareTo(prefix) < 0) return;
+                    if (!end.isEmpty() && entry.key().compareTo(end) >= 0) return;
+                    if (toSkip > 0) toSkip--;
+                    else sink.accept(entry);
+                });
         if (checksum.getValue() != checked) throw invalid(" changed while kvctl read it");
         return warnings;
     }

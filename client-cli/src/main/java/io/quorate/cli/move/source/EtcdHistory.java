@@ -61,16 +61,15 @@ public final class EtcdHistory implements AutoCloseable {
 
     /** The oldest revision that can be read: that of the last compaction, or else 1. */
     public long oldestRevision() {
-        return read(
-                () -> {
-                    try {
-                        etcd.range(Bytes.EMPTY, Bytes.wrap(new byte[] {0, 0}), 1, 1);
-                        return 1L;
-                    } catch (StatusRuntimeException failed) {
-                        if (failed.getStatus().getCode() != Status.Code.OUT_OF_RANGE) throw failed;
-                        return compactedRevision();
-                    }
-                });
+        return read(() -> {
+            try {
+                etcd.range(Bytes.EMPTY, Bytes.wrap(new byte[] {0, 0}), 1, 1);
+                return 1L;
+            } catch (StatusRuntimeException failed) {
+                if (failed.getStatus().getCode() != Status.Code.OUT_OF_RANGE) throw failed;
+                return compactedRevision();
+            }
+        });
     }
 
     /**

@@ -78,17 +78,16 @@ public final class ExportMarkers {
     /** Names each keyspace of which the dump has only some partitions. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        partitionsHeld.forEach(
-                (keyspace, held) -> {
-                    if (held.size() < keyspace.partitions)
-                        warnings.add(
-                                ("the dump has only the partitions %s of the %s of the"
-                                                + " keyspace %s: import the others too")
-                                        .formatted(
-                                                held,
-                                                keyspace.partitions,
-                                                keyspace.name.replaceAll("\\p{Cc}", "?")));
-                });
+        partitionsHeld.forEach((keyspace, held) -> {
+            if (held.size() < keyspace.partitions)
+                warnings.add(
+                        ("the dump has only the partitions %s of the %s of the"
+                                        + " keyspace %s: import the others too")
+                                .formatted(
+                                        held,
+                                        keyspace.partitions,
+                                        keyspace.name.replaceAll("\\p{Cc}", "?")));
+        });
         return warnings;
     }
 

@@ -182,12 +182,11 @@ class GuaranteesIT {
 
     private void awaitAtN3(String keyspace, Bytes key, Bytes value) {
         KvClient local = at(open(Batching.NEVER, "n3").keyspace(keyspace), Consistency.EVENTUAL);
-        Eventually.holds(
-                () -> {
-                    var found = assertDoesNotThrow(() -> local.siblings(key));
-                    assertEquals("n3", found.header().node());
-                    assertEquals(Set.of(value), Set.copyOf(found.values()));
-                });
+        Eventually.holds(() -> {
+            var found = assertDoesNotThrow(() -> local.siblings(key));
+            assertEquals("n3", found.header().node());
+            assertEquals(Set.of(value), Set.copyOf(found.values()));
+        });
     }
 
     /** Runs the checks side by side, because most of them wait for a member. */

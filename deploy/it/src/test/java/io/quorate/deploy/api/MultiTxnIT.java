@@ -192,16 +192,13 @@ class MultiTxnIT {
 
             Bytes copied =
                     client.keyspace("stock")
-                            .transact(
-                                    txn -> {
-                                        Bytes found = txn.get(key).orElseThrow();
-                                        if (runs.incrementAndGet() == 1)
-                                            client.keyspace("stock").put(key, TWO);
-                                        txn.keyspace(other).put(Bytes.utf8("copy"), found);
-                                        return txn.keyspace(other)
-                                                .get(Bytes.utf8("copy"))
-                                                .orElseThrow();
-                                    });
+                            .transact(txn -> {
+                                Bytes found = txn.get(key).orElseThrow();
+                                if (runs.incrementAndGet() == 1)
+                                    client.keyspace("stock").put(key, TWO);
+                                txn.keyspace(other).put(Bytes.utf8("copy"), found);
+                                return txn.keyspace(other).get(Bytes.utf8("copy")).orElseThrow();
+                            });
 
             assertEquals(
                     List.of(2, TWO, Optional.of(TWO)),
@@ -217,15 +214,14 @@ class MultiTxnIT {
                 assertThrows(
                         IllegalStateException.class,
                         () ->
-                                client.transact(
-                                        txn -> {
-                                            txn.keyspace("stock").get(key);
-                                            if (runs.incrementAndGet() == 1)
-                                                client.keyspace("stock").put(key, ONE);
-                                            txn.keyspace("orders").get(key);
-                                            txn.keyspace("orders").put(key, ONE);
-                                            throw new IllegalStateException("run " + runs.get());
-                                        }));
+                                client.transact(txn -> {
+                                    txn.keyspace("stock").get(key);
+                                    if (runs.incrementAndGet() == 1)
+                                        client.keyspace("stock").put(key, ONE);
+                                    txn.keyspace("orders").get(key);
+                                    txn.keyspace("orders").put(key, ONE);
+                                    throw new IllegalStateException("run " + runs.get());
+                                }));
 
         assertEquals("run 2", thrown.getMessage());
         assertEquals(Optional.empty(), value("orders", key));

@@ -85,17 +85,13 @@ class RecreatedKeyspaceIT {
                     groups.put(each.name(), admin.groups().of(each.name()));
                 }
 
-                groups.forEach(
-                        (name, group) -> {
-                            try (KvClient reader = LongTimeoutClient.of(cutOffFirst);
-                                    KvClient caller = LongTimeoutClient.of(cutOffFirst)) {
-                                assertEquals(
-                                        group,
-                                        reader.keyspace(name).get(KEY).header().group(),
-                                        name);
-                                assertEquals(group, caller.groups().of(name), name);
-                            }
-                        });
+                groups.forEach((name, group) -> {
+                    try (KvClient reader = LongTimeoutClient.of(cutOffFirst);
+                            KvClient caller = LongTimeoutClient.of(cutOffFirst)) {
+                        assertEquals(group, reader.keyspace(name).get(KEY).header().group(), name);
+                        assertEquals(group, caller.groups().of(name), name);
+                    }
+                });
             }
         }
     }

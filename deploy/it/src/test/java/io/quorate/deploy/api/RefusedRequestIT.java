@@ -76,16 +76,15 @@ class RefusedRequestIT {
         ByteString key = ByteString.copyFromUtf8("k");
         ByteString longKey = ByteString.copyFrom(new byte[KEY_BYTES_MAX + 1]);
         ByteString largeValue = ByteString.copyFrom(new byte[VALUE_BYTES_MAX + 1]);
-        leavesNothing(
-                () -> {
-                    for (ByteString bad : List.of(ByteString.EMPTY, longKey)) {
-                        refused(() -> kv.put(PutRequest.newBuilder().setKey(bad).build()));
-                        refused(() -> kv.get(GetRequest.newBuilder().setKey(bad).build()));
-                        refused(() -> kv.delete(DeleteRequest.newBuilder().setKey(bad).build()));
-                    }
-                    var tooLarge = PutRequest.newBuilder().setKey(key).setValue(largeValue);
-                    refused(() -> kv.put(tooLarge.build()));
-                });
+        leavesNothing(() -> {
+            for (ByteString bad : List.of(ByteString.EMPTY, longKey)) {
+                refused(() -> kv.put(PutRequest.newBuilder().setKey(bad).build()));
+                refused(() -> kv.get(GetRequest.newBuilder().setKey(bad).build()));
+                refused(() -> kv.delete(DeleteRequest.newBuilder().setKey(bad).build()));
+            }
+            var tooLarge = PutRequest.newBuilder().setKey(key).setValue(largeValue);
+            refused(() -> kv.put(tooLarge.build()));
+        });
     }
 
     private static void refused(Runnable call) {
@@ -128,33 +127,26 @@ class RefusedRequestIT {
                         .setKey(ByteString.copyFromUtf8("huge"))
                         .setValue(ByteString.copyFrom(new byte[16 * VALUE_BYTES_MAX]))
                         .build();
-        leavesNothing(
-                () -> {
-                    var error = assertThrows(StatusRuntimeException.class, () -> kv.put(huge));
-                    assertEquals(
-                            Status.Code.RESOURCE_EXHAUSTED,
-                            error.getStatus().getCode(),
-                            error.toString());
-                });
+        leavesNothing(() -> {
+            var error = assertThrows(StatusRuntimeException.class, () -> kv.put(huge));
+            assertEquals(
+                    Status.Code.RESOURCE_EXHAUSTED, error.getStatus().getCode(), error.toString());
+        });
     }
 
     @Test
     void bytesThatAreNoProtocolHarmNobody() {
         var random = new Random(42);
-        leavesNothing(
-                () -> {
-                    for (int round = 0; round < 20; round++) {
-                        byte[] noise = new byte[1 + random.nextInt(4_096)];
-                        random.nextBytes(noise);
-                        for (String address :
-                                List.of(
-                                        node.clientAddress(),
-                                        node.peerAddress(),
-                                        node.httpAddress())) {
-                            send(address, noise);
-                        }
-                    }
-                });
+        leavesNothing(() -> {
+            for (int round = 0; round < 20; round++) {
+                byte[] noise = new byte[1 + random.nextInt(4_096)];
+                random.nextBytes(noise);
+                for (String address :
+                        List.of(node.clientAddress(), node.peerAddress(), node.httpAddress())) {
+                    send(address, noise);
+                }
+            }
+        });
         node.awaitReady();
     }
 
@@ -172,12 +164,11 @@ class RefusedRequestIT {
 
     @Test
     void kvctlRefusesBeforeItSends() {
-        leavesNothing(
-                () -> {
-                    assertRefusal(kvctl("put", "", "value"));
-                    assertRefusal(kvctl("put", "k".repeat(KEY_BYTES_MAX + 1), "value"));
-                    assertRefusal(kvctl(new byte[VALUE_BYTES_MAX + 1], "put", "large", "-"));
-                });
+        leavesNothing(() -> {
+            assertRefusal(kvctl("put", "", "value"));
+            assertRefusal(kvctl("put", "k".repeat(KEY_BYTES_MAX + 1), "value"));
+            assertRefusal(kvctl(new byte[VALUE_BYTES_MAX + 1], "put", "large", "-"));
+        });
     }
 
     private static void assertRefusal(ProgramResult kvctl) {

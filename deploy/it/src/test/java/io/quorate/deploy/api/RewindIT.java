@@ -93,12 +93,11 @@ class RewindIT {
 
         try (Watch watch = app.watch(WatchQuery.prefix(Bytes.utf8("c/new/")).from(bad + 1))) {
             var compaction =
-                    CompletableFuture.runAsync(
-                            () -> {
-                                WatchUpdate first = watch.next();
-                                while (first.isMark()) first = watch.next();
-                                kvctl(0, "compact --keyspace outrun " + first.revision());
-                            });
+                    CompletableFuture.runAsync(() -> {
+                        WatchUpdate first = watch.next();
+                        while (first.isMark()) first = watch.next();
+                        kvctl(0, "compact --keyspace outrun " + first.revision());
+                    });
             kvctl(0, "rewind --keyspace outrun --prefix c/ --to-revision " + good);
             compaction.join();
         }
@@ -143,11 +142,10 @@ class RewindIT {
         assertEquals(
                 "c/changed=good c/deleted=good c/expiring=good c/lock=mine c/same=good other=new",
                 app.range(RangeQuery.prefix(Bytes.EMPTY)).kvs().stream()
-                        .map(
-                                kv ->
-                                        new String(kv.key().toArray(), UTF_8)
-                                                + "="
-                                                + new String(kv.value().toArray(), UTF_8))
+                        .map(kv ->
+                                new String(kv.key().toArray(), UTF_8)
+                                        + "="
+                                        + new String(kv.value().toArray(), UTF_8))
                         .collect(Collectors.joining(" ")));
         assertEquals(0, app.get(Bytes.utf8("c/expiring")).kv().orElseThrow().lease());
         assertEquals(same, app.get(Bytes.utf8("c/same")).kv().orElseThrow().modRevision());
@@ -178,21 +176,18 @@ class RewindIT {
         long good = putMany(busy, "k", 1_000, "good");
         String[] words = ("rewind --keyspace busy --prefix= --to-revision " + good).split(" ");
         // Until a write has come between the start of a rewind and its last batch.
-        Eventually.holds(
-                () -> {
-                    putMany(busy, "k", 1_000, "bad");
-                    put(busy, "z", "new");
-                    var rewind =
-                            CompletableFuture.supplyAsync(
-                                    () -> InProcessKvctl.kvctl(cluster.endpoints(), words));
-                    while (!rewind.isDone()) put(busy, "z", "new");
-                    ProgramResult ended = rewind.join();
-                    assertEquals(1, ended.exitCode(), ended::toString);
-                    assertTrue(
-                            ended.text()
-                                    .endsWith(" 1000 keys put, 0 deleted, 1 written by others\n"));
-                    assertTrue(ended.err().contains("conflict z"));
-                });
+        Eventually.holds(() -> {
+            putMany(busy, "k", 1_000, "bad");
+            put(busy, "z", "new");
+            var rewind =
+                    CompletableFuture.supplyAsync(
+                            () -> InProcessKvctl.kvctl(cluster.endpoints(), words));
+            while (!rewind.isDone()) put(busy, "z", "new");
+            ProgramResult ended = rewind.join();
+            assertEquals(1, ended.exitCode(), ended::toString);
+            assertTrue(ended.text().endsWith(" 1000 keys put, 0 deleted, 1 written by others\n"));
+            assertTrue(ended.err().contains("conflict z"));
+        });
     }
 
     @Test

@@ -187,16 +187,12 @@ class RingFeaturesIT {
     }
 
     private static void assertHoldsKeys(String member, String keyspace, long keys) {
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                keys,
-                                cluster.node(member)
-                                        .metric(
-                                                "quorate_quorum_keys{keyspace=\""
-                                                        + keyspace
-                                                        + "\"}"),
-                                member));
+        Eventually.holds(() ->
+                assertEquals(
+                        keys,
+                        cluster.node(member)
+                                .metric("quorate_quorum_keys{keyspace=\"" + keyspace + "\"}"),
+                        member));
     }
 
     @Test
@@ -234,19 +230,16 @@ class RingFeaturesIT {
         create("pair", "--copies 2");
         kvctl(0, "put --keyspace pair k v");
         kvctl(0, "keyspace alter pair --replicas n1,n2 --wait");
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                "pair: from n2 to n4\n"
-                                        + "Nothing was changed. To go on, add --apply.\n",
-                                kvctl(0, "keyspace rebalance").text()));
+        Eventually.holds(() ->
+                assertEquals(
+                        "pair: from n2 to n4\n" + "Nothing was changed. To go on, add --apply.\n",
+                        kvctl(0, "keyspace rebalance").text()));
         Eventually.holds(() -> assertEquals(List.of("n1", "n2"), ring("pair").replicas()));
         kvctl(0, "keyspace rebalance --apply");
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                List.of("The quorum keyspaces are balanced."),
-                                lines("keyspace rebalance")));
+        Eventually.holds(() ->
+                assertEquals(
+                        List.of("The quorum keyspaces are balanced."),
+                        lines("keyspace rebalance")));
         assertEquals(
                 List.of("pair: the replicas agree (n1 and n4)"), lines("keyspace repair pair"));
         assertHoldsKeys("n4", "pair", 1);

@@ -97,16 +97,16 @@ final class SeaweedFs implements AutoCloseable {
     /** The settings of its STS, which gives the role to each token of the issuer. */
     private static String roles(String issuer) {
         return """
-            {"sts": {"tokenDuration": "1h", "maxSessionLength": "1h", "issuer": "test",
-                     "signingKey": "%s"},
-             "providers": [{"name": "pods", "type": "oidc", "enabled": true,
-               "config": {"issuer": "%s", "clientId": "quorate", "jwksUri": "%2$s/keys"}}],
-             "policies": [{"name": "all", "document": {"Version": "2012-10-17", "Statement": [
-               {"Effect": "Allow", "Action": ["s3:*"], "Resource": ["*"]}]}}],
-             "roles": [{"roleName": "backup", "roleArn": "%s", "attachedPolicies": ["all"],
-               "trustPolicy": {"Version": "2012-10-17", "Statement": [{"Effect": "Allow",
-                 "Principal": {"Federated": "*"}, "Action": ["sts:AssumeRoleWithWebIdentity"]}]}}]}
-            """
+        {"sts": {"tokenDuration": "1h", "maxSessionLength": "1h", "issuer": "test",
+                 "signingKey": "%s"},
+         "providers": [{"name": "pods", "type": "oidc", "enabled": true,
+           "config": {"issuer": "%s", "clientId": "quorate", "jwksUri": "%2$s/keys"}}],
+         "policies": [{"name": "all", "document": {"Version": "2012-10-17", "Statement": [
+           {"Effect": "Allow", "Action": ["s3:*"], "Resource": ["*"]}]}}],
+         "roles": [{"roleName": "backup", "roleArn": "%s", "attachedPolicies": ["all"],
+           "trustPolicy": {"Version": "2012-10-17", "Statement": [{"Effect": "Allow",
+             "Principal": {"Federated": "*"}, "Action": ["sts:AssumeRoleWithWebIdentity"]}]}}]}
+        """
                 .formatted("A".repeat(44), issuer, ROLE);
     }
 

@@ -213,10 +213,9 @@ final class Cluster implements AutoCloseable {
                         "or another leads",
                         () ->
                                 alive.stream()
-                                        .anyMatch(
-                                                i ->
-                                                        hasReached(i, "quorate_server_is_leader", 1)
-                                                                && found.add(i)));
+                                        .anyMatch(i ->
+                                                hasReached(i, "quorate_server_is_leader", 1)
+                                                        && found.add(i)));
         return found.getFirst();
     }
 

@@ -13,10 +13,10 @@ import java.util.List;
         header = "p99.9 of writes during a compaction.",
         description =
                 """
-        Writes and deletes keys. Then compacts their history, while 64 clients put
-        keys. Compares the p99.9 until every node has removed the history with the
-        p99.9 just before. The data takes about 4 GB.
-        """)
+                Writes and deletes keys. Then compacts their history, while 64 clients put
+                keys. Compares the p99.9 until every node has removed the history with the
+                p99.9 just before. The data takes about 4 GB.
+                """)
 final class CompactionLatency extends Scenario {
 
     private static final int KEYS_A_DELETE = 5_000;

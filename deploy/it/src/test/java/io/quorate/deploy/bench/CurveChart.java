@@ -65,14 +65,11 @@ final class CurveChart {
             polyline(
                     line.colour,
                     IntStream.range(0, points.size())
-                            .mapToObj(
-                                    i ->
-                                            "%.0f,%.0f"
-                                                    .formatted(
-                                                            left + i * step,
-                                                            y(
-                                                                    line.rate.applyAsDouble(
-                                                                            points.get(i)))))
+                            .mapToObj(i ->
+                                    "%.0f,%.0f"
+                                            .formatted(
+                                                    left + i * step,
+                                                    y(line.rate.applyAsDouble(points.get(i)))))
                             .collect(joining(" ")));
         }
         for (int i = 0; i < points.size(); i++)

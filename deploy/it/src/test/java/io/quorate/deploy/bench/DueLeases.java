@@ -16,10 +16,10 @@ import java.time.Instant;
         header = "How fast leases end, steadily and all at once.",
         description =
                 """
-        Puts keys that live for one second at a steady rate, and prints after each
-        period how many are there. Then lets many leases fall due together, and prints
-        how long they take to end.
-        """)
+                Puts keys that live for one second at a steady rate, and prints after each
+                period how many are there. Then lets many leases fall due together, and prints
+                how long they take to end.
+                """)
 final class DueLeases extends Scenario {
 
     /** A time to live counts from the put's arrival, so a long queue would move the deadlines. */

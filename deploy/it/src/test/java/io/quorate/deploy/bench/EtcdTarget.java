@@ -164,11 +164,10 @@ final class EtcdTarget implements Failover.Writer {
                 _ ->
                         range(
                                         KvTarget.key(
-                                                first.getAndUpdate(
-                                                        at ->
-                                                                at + PAGE_KEYS < keys
-                                                                        ? at + PAGE_KEYS
-                                                                        : 0)))
+                                                first.getAndUpdate(at ->
+                                                        at + PAGE_KEYS < keys
+                                                                ? at + PAGE_KEYS
+                                                                : 0)))
                                 .setRangeEnd(ByteString.copyFromUtf8(KvTarget.key(keys)))
                                 .setLimit(PAGE_KEYS)
                                 .build());

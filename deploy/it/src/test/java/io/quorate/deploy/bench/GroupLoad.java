@@ -80,24 +80,22 @@ final class GroupLoad implements AutoCloseable {
             KvClient group, int keys, long endNanos, AtomicLong done, CompletableFuture<Void> end) {
         var _ =
                 put(group, keys)
-                        .whenComplete(
-                                (_, failure) -> {
-                                    done.incrementAndGet();
-                                    if (failure != null) end.completeExceptionally(failure);
-                                    else if (System.nanoTime() - endNanos >= 0) end.complete(null);
-                                    else putUntil(group, keys, endNanos, done, end);
-                                });
+                        .whenComplete((_, failure) -> {
+                            done.incrementAndGet();
+                            if (failure != null) end.completeExceptionally(failure);
+                            else if (System.nanoTime() - endNanos >= 0) end.complete(null);
+                            else putUntil(group, keys, endNanos, done, end);
+                        });
     }
 
     /** Repeats a put whose outcome is unknown. */
     private static CompletableFuture<PutResult> put(KvClient group, int keys) {
         Bytes key = Bytes.utf8("key-" + ThreadLocalRandom.current().nextInt(keys));
         return group.putAsync(key, VALUE)
-                .exceptionallyCompose(
-                        failure ->
-                                failure instanceof OutcomeUnknownException
-                                        ? put(group, keys)
-                                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        failure instanceof OutcomeUnknownException
+                                ? put(group, keys)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     @Override

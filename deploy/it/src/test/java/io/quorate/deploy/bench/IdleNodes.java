@@ -15,9 +15,9 @@ import java.util.StringJoiner;
         header = "The processor time of idle nodes, minute by minute, and their memory.",
         description =
                 """
-        Prints the percent of a core that each node takes, with the default timeouts
-        and group 1 alone. The figures fall while the JVM compiles what it runs.
-        """)
+                Prints the percent of a core that each node takes, with the default timeouts
+                and group 1 alone. The figures fall while the JVM compiles what it runs.
+                """)
 final class IdleNodes extends Scenario {
 
     @Option(names = "--minutes", description = "How many minutes.")

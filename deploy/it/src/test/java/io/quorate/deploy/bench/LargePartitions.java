@@ -25,10 +25,10 @@ import java.util.zip.CRC32C;
         header = "Many keys in 16 partitions on six nodes.",
         description =
                 """
-        Loads the keys, and prints each node's share of them and its resident memory.
-        Then it exports them, restores a backup into a new cluster, and exports them
-        again. Both exports must have the same checksum.
-        """)
+                Loads the keys, and prints each node's share of them and its resident memory.
+                Then it exports them, restores a backup into a new cluster, and exports them
+                again. Both exports must have the same checksum.
+                """)
 final class LargePartitions extends Scenario {
 
     private static final int NODES = 6;
@@ -74,9 +74,8 @@ final class LargePartitions extends Scenario {
                 for (String node : placement.group(partition.group()).orElseThrow().replicas())
                     held.merge(node, partition.keys(), Long::sum);
             }
-            held.forEach(
-                    (node, its) ->
-                            print("%s holds %.1f percent of the keys", node, its / (10.0 * keys)));
+            held.forEach((node, its) ->
+                    print("%s holds %.1f percent of the keys", node, its / (10.0 * keys)));
         }
     }
 
@@ -89,11 +88,10 @@ final class LargePartitions extends Scenario {
         try (Stream<String> lines = Files.lines(file)) {
             keyLines =
                     lines.filter(line -> line.startsWith("{\"key\""))
-                            .mapToLong(
-                                    line -> {
-                                        checksum.update(line.getBytes(UTF_8));
-                                        return 1;
-                                    })
+                            .mapToLong(line -> {
+                                checksum.update(line.getBytes(UTF_8));
+                                return 1;
+                            })
                             .sum();
         }
         Files.delete(file);

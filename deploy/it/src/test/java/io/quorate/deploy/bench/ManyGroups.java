@@ -20,13 +20,13 @@ import java.util.stream.IntStream;
         header = "What groups cost: idle, at a failover, and under puts.",
         description =
                 """
-        On nodes with the default timeouts, it prints:
-        - what an idle node takes with group 1 alone, with 10 and with 100 groups, and
-          how long all nodes then take to start again;
-        - how soon 20 groups write again when each node in turn is killed under load;
-        - puts a second over 1, 8 and 64 groups, of some callers and of a crowd;
-        - how long all nodes take to start again after that load.
-        """)
+                On nodes with the default timeouts, it prints:
+                - what an idle node takes with group 1 alone, with 10 and with 100 groups, and
+                  how long all nodes then take to start again;
+                - how soon 20 groups write again when each node in turn is killed under load;
+                - puts a second over 1, 8 and 64 groups, of some callers and of a crowd;
+                - how long all nodes take to start again after that load.
+                """)
 final class ManyGroups extends Scenario {
 
     private static final String SENT = "quorate_network_peer_sent_bytes_total";
@@ -139,13 +139,12 @@ final class ManyGroups extends Scenario {
         }
         double ofOne = Samples.of(rates.get(1), Long::doubleValue).middle();
         var line = new StringJoiner("; ");
-        rates.forEach(
-                (count, all) -> {
-                    double median = Samples.of(all, Long::doubleValue).middle();
-                    line.add(
-                            "%d: median %.0f, %d percent, of %s"
-                                    .formatted(count, median, (long) (100 * median / ofOne), all));
-                });
+        rates.forEach((count, all) -> {
+            double median = Samples.of(all, Long::doubleValue).middle();
+            line.add(
+                    "%d: median %.0f, %d percent, of %s"
+                            .formatted(count, median, (long) (100 * median / ofOne), all));
+        });
         return line.toString();
     }
 }

@@ -43,11 +43,10 @@ final class PacedLoad implements AutoCloseable {
                     keyspaces
                             .get((int) (n % keyspaces.size()))
                             .putAsync(key, VALUE)
-                            .whenComplete(
-                                    (_, failure) -> {
-                                        if (failure != null) failures.incrementAndGet();
-                                        micros.recordValue((System.nanoTime() - dueNanos) / 1_000);
-                                    });
+                            .whenComplete((_, failure) -> {
+                                if (failure != null) failures.incrementAndGet();
+                                micros.recordValue((System.nanoTime() - dueNanos) / 1_000);
+                            });
         }
     }
 

@@ -17,10 +17,10 @@ import java.util.List;
         header = "Eight partitions against one group.",
         description =
                 """
-        Two clusters of three nodes take turns under puts, and then under gets. One has
-        a keyspace with 8 partitions, the other one in a placed group. Before that, it
-        prints how many keys a page of 500 reads from 32 partitions.
-        """)
+                Two clusters of three nodes take turns under puts, and then under gets. One has
+                a keyspace with 8 partitions, the other one in a placed group. Before that, it
+                prints how many keys a page of 500 reads from 32 partitions.
+                """)
 final class PartitionComparison extends AlternatingComparison {
 
     private static final int PAGE = 500;

@@ -20,11 +20,11 @@ import java.util.function.DoubleSupplier;
         header = "The leader's heap while a follower is paused.",
         description =
                 """
-        Pauses a follower with SIGSTOP, while 64 clients put keys. Measures what a full
-        collection leaves of the leader's heap before, during and after the pause.
-        Fails if the highest during it is more than the limit above the highest before.
-        Needs jcmd of a JDK 25, in JAVA_HOME or under /usr/lib/jvm.
-        """)
+                Pauses a follower with SIGSTOP, while 64 clients put keys. Measures what a full
+                collection leaves of the leader's heap before, during and after the pause.
+                Fails if the highest during it is more than the limit above the highest before.
+                Needs jcmd of a JDK 25, in JAVA_HOME or under /usr/lib/jvm.
+                """)
 final class PausedFollower extends Scenario {
 
     @Option(names = "--seconds", description = "Seconds for which the follower is paused.")

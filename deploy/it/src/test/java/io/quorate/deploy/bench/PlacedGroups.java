@@ -24,11 +24,10 @@ record PlacedGroups(Cluster cluster, KvClient client) {
 
     private Optional<Placement.Group> find(String name) {
         return client.placement().status().groups().stream()
-                .filter(
-                        group ->
-                                group.keyspace().equals(name)
-                                        && group.move().isEmpty()
-                                        && !group.leader().isEmpty())
+                .filter(group ->
+                        group.keyspace().equals(name)
+                                && group.move().isEmpty()
+                                && !group.leader().isEmpty())
                 .findAny();
     }
 

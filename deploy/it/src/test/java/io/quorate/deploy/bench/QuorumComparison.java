@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
         header = "A quorum keyspace next to a consensus keyspace.",
         description =
                 """
-        Prints puts and gets a second with their p99: for a consensus keyspace, and for
-        a quorum keyspace with R=W=1 and R=W=2 in which the last writer wins. First all
-        nodes are well. Then a follower stands still for 100 ms of every 200. Then it
-        is down. The clients send single requests to the leader's node.
-        """)
+                Prints puts and gets a second with their p99: for a consensus keyspace, and for
+                a quorum keyspace with R=W=1 and R=W=2 in which the last writer wins. First all
+                nodes are well. Then a follower stands still for 100 ms of every 200. Then it
+                is down. The clients send single requests to the leader's node.
+                """)
 final class QuorumComparison extends Scenario {
 
     @Option(names = "--seconds", description = "Seconds of each of the 18 measurements.")

@@ -16,11 +16,11 @@ import java.util.List;
         header = "Throughput and processor time, next to other releases or builds.",
         description =
                 """
-        Runs 'kvctl bench put' and 'kvctl bench get' on three nodes of this build and on
-        three of each other distribution, each with its own kvctl. The sides take turns
-        of 0.4 s. They share the time, so compare the rates only with each other. Also
-        name this build, deploy/target/quorate, to see how much two equal builds differ.
-        """)
+                Runs 'kvctl bench put' and 'kvctl bench get' on three nodes of this build and on
+                three of each other distribution, each with its own kvctl. The sides take turns
+                of 0.4 s. They share the time, so compare the rates only with each other. Also
+                name this build, deploy/target/quorate, to see how much two equal builds differ.
+                """)
 final class ReleaseComparison extends AlternatingComparison {
 
     /** A side stands still while all others run, and that must stay below its election timeout. */

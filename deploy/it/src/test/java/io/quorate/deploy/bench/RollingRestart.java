@@ -17,11 +17,11 @@ import java.util.TreeMap;
         header = "Failed calls and pauses of writes at each restart.",
         description =
                 """
-        Each round restarts all nodes with SIGTERM, one after the other. They have the
-        default timeouts. Meanwhile four clients with default options write and read,
-        and repeat no failed call. Fails if a call failed, or if no write was
-        acknowledged for half a second.
-        """)
+                Each round restarts all nodes with SIGTERM, one after the other. They have the
+                default timeouts. Meanwhile four clients with default options write and read,
+                and repeat no failed call. Fails if a call failed, or if no write was
+                acknowledged for half a second.
+                """)
 final class RollingRestart extends Scenario {
 
     private static final int GAP_LIMIT_MILLIS = 500;
@@ -56,14 +56,12 @@ final class RollingRestart extends Scenario {
             print(
                     "%d restarts under %d writes and %d reads: %d calls failed",
                     3 * rounds, clients.acknowledged().size(), clients.reads(), clients.failed());
-            gaps.forEach(
-                    (role, all) -> {
-                        var millis = Samples.of(all, Double::doubleValue);
-                        print(
-                                "%d of a %s: without a write for %.1f ms (median),"
-                                        + " %.1f ms (longest)",
-                                all.size(), role, millis.middle(), millis.max());
-                    });
+            gaps.forEach((role, all) -> {
+                var millis = Samples.of(all, Double::doubleValue);
+                print(
+                        "%d of a %s: without a write for %.1f ms (median)," + " %.1f ms (longest)",
+                        all.size(), role, millis.middle(), millis.max());
+            });
             check(clients.failed() == 0, String.join("\n", clients.failures()));
         }
         check(

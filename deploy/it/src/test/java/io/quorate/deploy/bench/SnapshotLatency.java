@@ -11,11 +11,11 @@ import java.util.List;
         header = "p99 of writes while a follower receives a snapshot.",
         description =
                 """
-        Kills a follower, and writes until the others' journals no longer hold what it
-        lacks. Then starts it again, while 64 clients put keys. Compares the p99 during
-        the transfer and installation of the snapshot with the p99 just before. The
-        data takes about four times the state.
-        """)
+                Kills a follower, and writes until the others' journals no longer hold what it
+                lacks. Then starts it again, while 64 clients put keys. Compares the p99 during
+                the transfer and installation of the snapshot with the p99 just before. The
+                data takes about four times the state.
+                """)
 final class SnapshotLatency extends Scenario {
 
     private static final int VALUE_KIB = 16;

@@ -244,11 +244,10 @@ final class StandbyScenario extends Scenario {
     private static double lagSeconds(KvClient client) {
         return client.standby().status().sites().stream()
                 .filter(site -> !site.isPrimary())
-                .mapToDouble(
-                        site ->
-                                TwoSites.lag(site)
-                                        .map(it -> it.toMillis() / 1e3)
-                                        .orElse(Double.POSITIVE_INFINITY))
+                .mapToDouble(site ->
+                        TwoSites.lag(site)
+                                .map(it -> it.toMillis() / 1e3)
+                                .orElse(Double.POSITIVE_INFINITY))
                 .max()
                 .orElse(Double.POSITIVE_INFINITY);
     }

@@ -214,11 +214,10 @@ final class StoreComparison extends Scenario {
         List<List<Turn>> turns = takeTurns(load, rounds * seconds);
         List<List<Double>> rates =
                 turns.stream()
-                        .map(
-                                its ->
-                                        Lists.partition(its, seconds * turnsPerSecond).stream()
-                                                .map(Turn::perSecond)
-                                                .toList())
+                        .map(its ->
+                                Lists.partition(its, seconds * turnsPerSecond).stream()
+                                        .map(Turn::perSecond)
+                                        .toList())
                         .toList();
         printHead(
                 load.toString(),

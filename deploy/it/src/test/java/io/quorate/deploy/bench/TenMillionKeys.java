@@ -18,11 +18,11 @@ import java.time.Duration;
         header = "Memory, restart time and CPU of a get with many keys.",
         description =
                 """
-        Loads many keys into one cluster, and a few into another. Prints the rate of
-        the load, each node's resident memory, the nodes' processor time for each get,
-        and the time from a node's start until it serves. The clusters take turns under
-        single linearizable gets of random keys by 64 clients.
-        """)
+                Loads many keys into one cluster, and a few into another. Prints the rate of
+                the load, each node's resident memory, the nodes' processor time for each get,
+                and the time from a node's start until it serves. The clusters take turns under
+                single linearizable gets of random keys by 64 clients.
+                """)
 final class TenMillionKeys extends Scenario {
 
     private static final String ANSWERED = "grpc_server_handled_total";

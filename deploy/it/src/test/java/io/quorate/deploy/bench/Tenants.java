@@ -166,16 +166,15 @@ final class Tenants extends Scenario {
 
         private void repeat(int callers, Callable<Integer> call) {
             for (int i = 0; i < callers; i++)
-                threads.execute(
-                        () -> {
-                            while (!threads.isShutdown()) {
-                                try {
-                                    floodBytes.add(call.call());
-                                } catch (Exception failed) {
-                                    if (!threads.isShutdown()) floodFailures.increment();
-                                }
-                            }
-                        });
+                threads.execute(() -> {
+                    while (!threads.isShutdown()) {
+                        try {
+                            floodBytes.add(call.call());
+                        } catch (Exception failed) {
+                            if (!threads.isShutdown()) floodFailures.increment();
+                        }
+                    }
+                });
         }
 
         @Override

@@ -17,12 +17,12 @@ import java.util.List;
         header = "Throughput and processor time with TLS and users, next to plain text.",
         description =
                 """
-        Runs 'kvctl bench put' and 'kvctl bench get' on three nodes in plain text, and
-        on three with mutual TLS, among them and to the client. There, users are on,
-        anonymous has no right, and the client may only read and write a few prefixes.
-        The two sides take turns of 0.4 s. Each has half of the time, so compare the
-        rates only with each other.
-        """)
+                Runs 'kvctl bench put' and 'kvctl bench get' on three nodes in plain text, and
+                on three with mutual TLS, among them and to the client. There, users are on,
+                anonymous has no right, and the client may only read and write a few prefixes.
+                The two sides take turns of 0.4 s. Each has half of the time, so compare the
+                rates only with each other.
+                """)
 final class TlsComparison extends AlternatingComparison {
 
     /** The keys of {@code kvctl bench} are in one of several grants, as an application's are. */

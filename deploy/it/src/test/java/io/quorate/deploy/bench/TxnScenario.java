@@ -31,10 +31,10 @@ import java.util.stream.IntStream;
         header = "Transactions across groups: latency, throughput, and locks after a kill.",
         description =
                 """
-    One client takes turns between a put and transactions over 2, 4 and 16 groups.
-    Then many clients transfer between accounts in two groups. Last, the
-    coordinator's leader is killed while transactions hold locks.
-    """)
+                One client takes turns between a put and transactions over 2, 4 and 16 groups.
+                Then many clients transfer between accounts in two groups. Last, the
+                coordinator's leader is killed while transactions hold locks.
+                """)
 final class TxnScenario extends Scenario {
 
     private static final List<Integer> WIDTHS = List.of(2, 4, 16);
@@ -106,17 +106,16 @@ final class TxnScenario extends Scenario {
         var failed = new AtomicLong();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < callers; i++)
-                threads.execute(
-                        () -> {
-                            while (System.nanoTime() - end < 0) {
-                                try {
-                                    call.run();
-                                    if (System.nanoTime() - end < 0) done.incrementAndGet();
-                                } catch (KvException why) {
-                                    failed.incrementAndGet();
-                                }
-                            }
-                        });
+                threads.execute(() -> {
+                    while (System.nanoTime() - end < 0) {
+                        try {
+                            call.run();
+                            if (System.nanoTime() - end < 0) done.incrementAndGet();
+                        } catch (KvException why) {
+                            failed.incrementAndGet();
+                        }
+                    }
+                });
         }
         return new Counts(done.get(), failed.get());
     }
@@ -205,14 +204,13 @@ final class TxnScenario extends Scenario {
         var interrupted = new AtomicInteger();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Bytes key : keys)
-                threads.execute(
-                        () -> {
-                            try {
-                                while (!isKilled.get()) client.txn(putIn(2, key));
-                            } catch (KvException why) {
-                                interrupted.incrementAndGet();
-                            }
-                        });
+                threads.execute(() -> {
+                    try {
+                        while (!isKilled.get()) client.txn(putIn(2, key));
+                    } catch (KvException why) {
+                        interrupted.incrementAndGet();
+                    }
+                });
             sleep(2);
             long killed = System.nanoTime();
             cluster.node(node).killAndWait();
@@ -244,11 +242,10 @@ final class TxnScenario extends Scenario {
         var both =
                 keyspaces.stream()
                         .limit(2)
-                        .map(
-                                name ->
-                                        CompletableFuture.runAsync(
-                                                () -> writeUntilDone(name, puts),
-                                                Thread::startVirtualThread))
+                        .map(name ->
+                                CompletableFuture.runAsync(
+                                        () -> writeUntilDone(name, puts),
+                                        Thread::startVirtualThread))
                         .toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(both)
                 .thenApply(_ -> (System.nanoTime() - killedNanos) / 1e6);

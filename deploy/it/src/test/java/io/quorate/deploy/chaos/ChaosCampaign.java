@@ -81,9 +81,8 @@ final class ChaosCampaign {
             if (!result.violations().isEmpty()) {
                 List<Path> seen = new ArrayList<>();
                 result.seen()
-                        .forEach(
-                                (keyspace, its) ->
-                                        seen.add(saveHistory(name + "-" + keyspace, its)));
+                        .forEach((keyspace, its) ->
+                                seen.add(saveHistory(name + "-" + keyspace, its)));
                 throw new AssertionError(
                         String.join("\n", result.violations()) + "\nwhat was seen: " + seen);
             }

@@ -71,13 +71,12 @@ class FollowerLeasesIT {
                         && NetworkFaults.supportedTypes().contains(FaultType.DEAF),
                 "a way to cut a network");
         sockets = opened(new VirtualSwitch(MEMBERS)).sockets();
-        PORTS.forEach(
-                (keyspace, port) ->
-                        proxies.put(
-                                keyspace,
-                                sockets.stream()
-                                        .map(its -> opened(TcpProxy.to(its.address() + ":" + port)))
-                                        .toList()));
+        PORTS.forEach((keyspace, port) ->
+                proxies.put(
+                        keyspace,
+                        sockets.stream()
+                                .map(its -> opened(TcpProxy.to(its.address() + ":" + port)))
+                                .toList()));
     }
 
     private <T extends AutoCloseable> T opened(T resource) {
@@ -140,15 +139,14 @@ class FollowerLeasesIT {
     /** Waits until a node follows other members in all groups. */
     private static void makeFollower(KvClient admin, KvdNode node) {
         node.awaitReady();
-        Eventually.holds(
-                () -> {
-                    requireOtherLeader(admin, node);
-                    for (Placement.Group group : admin.placement().status().groups()) {
-                        assertNotEquals("", group.leader());
-                        if (group.replicas().contains(node.id()))
-                            requireOtherLeader(admin.inGroup(group.number()), node);
-                    }
-                });
+        Eventually.holds(() -> {
+            requireOtherLeader(admin, node);
+            for (Placement.Group group : admin.placement().status().groups()) {
+                assertNotEquals("", group.leader());
+                if (group.replicas().contains(node.id()))
+                    requireOtherLeader(admin.inGroup(group.number()), node);
+            }
+        });
     }
 
     private static void requireOtherLeader(KvClient inGroup, KvdNode node) {
@@ -201,11 +199,10 @@ class FollowerLeasesIT {
             // A renewal that was under way at the fault proves nothing.
             long afterFault = System.nanoTime() + Duration.ofSeconds(1).toNanos();
             for (LeaseHolder holder : holders)
-                Eventually.holds(
-                        () ->
-                                assertTrue(
-                                        holder.isLost() || holder.isRenewedSince(afterFault),
-                                        holder::toString));
+                Eventually.holds(() ->
+                        assertTrue(
+                                holder.isLost() || holder.isRenewedSince(afterFault),
+                                holder::toString));
             return lost(holders);
         } finally {
             for (var holder : started)

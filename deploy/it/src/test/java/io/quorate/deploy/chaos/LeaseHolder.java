@@ -50,18 +50,17 @@ final class LeaseHolder implements AutoCloseable {
         String id = grant.inputReader(UTF_8).lines().findFirst().orElseThrow().split(" ", -1)[1];
         Process keep = etcdctl(endpoints, "lease keep-alive " + id);
         holder.stop = keep::destroyForcibly;
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        keep.inputReader(UTF_8)
-                                .lines()
-                                .filter(line -> line.contains("keepalived"))
-                                .forEach(_ -> holder.renewedAt(System.nanoTime()));
-                    } catch (UncheckedIOException closed) {
-                        // The holder was stopped.
-                    }
-                    holder.lost.complete(null);
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                keep.inputReader(UTF_8)
+                        .lines()
+                        .filter(line -> line.contains("keepalived"))
+                        .forEach(_ -> holder.renewedAt(System.nanoTime()));
+            } catch (UncheckedIOException closed) {
+                // The holder was stopped.
+            }
+            holder.lost.complete(null);
+        });
         return holder;
     }
 

@@ -134,19 +134,16 @@ class RingChaosIT {
             clocks.get(2).set("+2d");
             Eventually.holds(() -> assertOffsets(TWO_DAYS));
             assertEquals(List.of("n3"), clockAlerts());
-            Eventually.holds(
-                    () -> {
-                        String shown =
-                                InProcessKvctl.kvctl(
-                                                String.join(",", target.addresses()),
-                                                "member",
-                                                "list",
-                                                "--clocks")
-                                        .text();
-                        assertTrue(
-                                Pattern.compile("n3 +\\+172(799|800)\\.").matcher(shown).find(),
-                                shown);
-                    });
+            Eventually.holds(() -> {
+                String shown =
+                        InProcessKvctl.kvctl(
+                                        String.join(",", target.addresses()),
+                                        "member",
+                                        "list",
+                                        "--clocks")
+                                .text();
+                assertTrue(Pattern.compile("n3 +\\+172(799|800)\\.").matcher(shown).find(), shown);
+            });
             writeConcurrently(latest, key);
 
             // After a start it knows no other clock yet, and finds the hours over by its own.

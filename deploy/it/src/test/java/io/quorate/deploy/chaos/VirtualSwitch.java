@@ -41,10 +41,8 @@ final class VirtualSwitch implements AutoCloseable {
             in(bridge, "link", "set", "bridge", "up");
             ip("link", "add", uplink, "type", "veth", "peer", "name", "uplink", "netns", bridge);
             made.add(
-                    new Cleanup(
-                            () ->
-                                    SystemCommands.succeeds(
-                                            List.of("ip", "link", "delete", uplink))));
+                    new Cleanup(() ->
+                            SystemCommands.succeeds(List.of("ip", "link", "delete", uplink))));
             plug("uplink");
             ip("address", "add", network + "1/24", "dev", uplink);
             ip("link", "set", uplink, "up");

@@ -115,14 +115,13 @@ class CacheIT {
                             all.keysOnly(),
                             RangeQuery.between(Bytes.utf8("p/1"), Bytes.utf8("p/3")))) {
                 RangeResult expected = store.range(query);
-                Eventually.holds(
-                        () -> {
-                            RangeResult found = hit(cache, () -> cache.range(query));
-                            assertEquals(
-                                    List.of(expected.kvs(), expected.more()),
-                                    List.of(found.kvs(), found.more()),
-                                    query::toString);
-                        });
+                Eventually.holds(() -> {
+                    RangeResult found = hit(cache, () -> cache.range(query));
+                    assertEquals(
+                            List.of(expected.kvs(), expected.more()),
+                            List.of(found.kvs(), found.more()),
+                            query::toString);
+                });
             }
             assertEquals(0, number(hit(cache, () -> cache.get(Bytes.utf8("p/absent")))));
 

@@ -118,10 +118,8 @@ class ClientApiIT {
         assertEquals(
                 List.of(),
                 classes.stream()
-                        .filter(
-                                type ->
-                                        visible.contains(
-                                                type.getFullyQualifiedName().split("\\$", 2)[0]))
+                        .filter(type ->
+                                visible.contains(type.getFullyQualifiedName().split("\\$", 2)[0]))
                         .flatMap(ClientApiIT::breaks)
                         .toList());
     }

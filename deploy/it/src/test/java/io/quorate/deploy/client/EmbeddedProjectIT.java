@@ -46,10 +46,8 @@ final class EmbeddedProjectIT {
                 Stream.of(Files.readString(project.resolve("class-path")).split(":", -1))
                         .map(jar -> Path.of(jar).getFileName().toString())
                         .filter(jar -> jar.matches("(netty|grpc|protobuf|logback)-.*"))
-                        .filter(
-                                jar ->
-                                        jar.startsWith("logback")
-                                                || Files.notExists(lib.resolve(jar)))
+                        .filter(jar ->
+                                jar.startsWith("logback") || Files.notExists(lib.resolve(jar)))
                         .toList());
     }
 }

@@ -331,25 +331,25 @@ class HttpApiIT {
             delimiter = '|',
             textBlock =
                     """
-            400 | POST /v3/kv/put                    | {"key":                          | malformed JSON
-            400 | POST /v3/kv/put                    | {"key":"*"}                      | key is no valid base64
-            400 | POST /v3/kv/put                    | []                               | is a JSON object
-            400 | POST /v3/kv/put                    | {}                               | key is not provided
-            400 | POST /v3/kv/put                    | {} {}                            | one JSON object
-            400 | POST /v3/kv/txn                    | {"compare":[{"target":"MODD"}]}  | target is no valid enum
-            400 | POST /v3/cluster/member/remove     | {"ID":1e999999999}               | ID is no valid uint64
-            404 | POST /v3/kv/get                    | {}                               | no such call
-            405 | GET /v3/kv/range                   | {}                               | use POST
-            404 | GET /                              | x                                | the paths are
-            404 | GET /v1/kv/absent/k                | x                                | KEYSPACE_NOT_FOUND
-            400 | GET /v1/kv/default/                | x                                | the key is empty
-            400 | GET /v1/kv/default/k?levl=eventual | x                                | no parameter levl
-            400 | GET /v1/kv/default/k?level=strong  | x                                | level is one of
-            400 | GET /v1/range/default?limit=-1     | x                                | limit is no number
-            400 | PUT /v1/kv/carts/k?w=9             | x                                | NOT_DONE
-            400 | GET /v1/watch/carts                | x                                | UNSUPPORTED
-            405 | POST /v1/kv/default/k              | x                                | use GET, PUT, DELETE
-            """)
+                    400 | POST /v3/kv/put                    | {"key":                          | malformed JSON
+                    400 | POST /v3/kv/put                    | {"key":"*"}                      | key is no valid base64
+                    400 | POST /v3/kv/put                    | []                               | is a JSON object
+                    400 | POST /v3/kv/put                    | {}                               | key is not provided
+                    400 | POST /v3/kv/put                    | {} {}                            | one JSON object
+                    400 | POST /v3/kv/txn                    | {"compare":[{"target":"MODD"}]}  | target is no valid enum
+                    400 | POST /v3/cluster/member/remove     | {"ID":1e999999999}               | ID is no valid uint64
+                    404 | POST /v3/kv/get                    | {}                               | no such call
+                    405 | GET /v3/kv/range                   | {}                               | use POST
+                    404 | GET /                              | x                                | the paths are
+                    404 | GET /v1/kv/absent/k                | x                                | KEYSPACE_NOT_FOUND
+                    400 | GET /v1/kv/default/                | x                                | the key is empty
+                    400 | GET /v1/kv/default/k?levl=eventual | x                                | no parameter levl
+                    400 | GET /v1/kv/default/k?level=strong  | x                                | level is one of
+                    400 | GET /v1/range/default?limit=-1     | x                                | limit is no number
+                    400 | PUT /v1/kv/carts/k?w=9             | x                                | NOT_DONE
+                    400 | GET /v1/watch/carts                | x                                | UNSUPPORTED
+                    405 | POST /v1/kv/default/k              | x                                | use GET, PUT, DELETE
+                    """)
     void badInputIsRefusedWithItsCause(int status, String line, String body, String cause) {
         String refusal = json(call(status, line, body).body()).toString();
         assertTrue(refusal.contains(cause), refusal);
@@ -377,11 +377,10 @@ class HttpApiIT {
                                 .flatMap(its -> its.getAsJsonArray("parameters").asList().stream())
                                 .map(its -> resolved(api, its.getAsJsonObject()))
                                 .filter(its -> its.get("in").getAsString().equals("query"))
-                                .map(
-                                        its ->
-                                                its.get("name").getAsString()
-                                                        + "="
-                                                        + example(its.getAsJsonObject("schema")))
+                                .map(its ->
+                                        its.get("name").getAsString()
+                                                + "="
+                                                + example(its.getAsJsonObject("schema")))
                                 .collect(Collectors.joining("&"));
                 String line = method.toUpperCase(Locale.ROOT) + " " + url + "?unlisted=1&" + query;
                 // A prefix excludes an end, and a key excludes a range.

@@ -113,10 +113,9 @@ class OneAddressIT {
             Bytes key =
                     IntStream.iterate(0, i -> i + 1)
                             .mapToObj(i -> Bytes.utf8("key" + i))
-                            .filter(
-                                    its ->
-                                            partitioning.firstGroup() + partitioning.of(its)
-                                                    == own.number())
+                            .filter(its ->
+                                    partitioning.firstGroup() + partitioning.of(its)
+                                            == own.number())
                             .findFirst()
                             .orElseThrow();
             assertFinds(port, partitioning, key);

@@ -169,14 +169,10 @@ class ProxiesIT {
         Process process = proxy.start(port);
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         try {
-            Eventually.holds(
-                    () ->
-                            assertTrue(
-                                    SystemCommands.succeeds(
-                                            List.of(
-                                                    "curl",
-                                                    "-sf",
-                                                    "http://" + address + "/version"))));
+            Eventually.holds(() ->
+                    assertTrue(
+                            SystemCommands.succeeds(
+                                    List.of("curl", "-sf", "http://" + address + "/version"))));
             var watch = HttpRequest.newBuilder(URI.create(route + "watch/default?key=" + key));
             Iterator<String> events =
                     http.send(watch.build(), HttpResponse.BodyHandlers.ofLines())

@@ -73,12 +73,11 @@ final class SecretSearch {
     /** The names of the secrets that each place shows. */
     Map<String, Set<String>> findings() {
         Map<String, Set<String>> findings = new TreeMap<>();
-        textsByPlace.forEach(
-                (place, texts) -> {
-                    Set<String> found = new TreeSet<>();
-                    texts.forEach(text -> search(text, found));
-                    findings.put(place, found);
-                });
+        textsByPlace.forEach((place, texts) -> {
+            Set<String> found = new TreeSet<>();
+            texts.forEach(text -> search(text, found));
+            findings.put(place, found);
+        });
         return findings;
     }
 

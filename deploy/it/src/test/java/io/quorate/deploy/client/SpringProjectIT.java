@@ -150,12 +150,11 @@ final class SpringProjectIT {
     }
 
     private static void awaitSeen(String colour, KvClient client, Process shop) {
-        Eventually.holds(
-                () -> {
-                    if (!shop.isAlive()) throw new IllegalStateException("the shop has ended");
-                    Optional<String> seen =
-                            client.get(Bytes.utf8("seen")).kv().flatMap(kv -> kv.value().text());
-                    assertEquals(Optional.of(colour), seen);
-                });
+        Eventually.holds(() -> {
+            if (!shop.isAlive()) throw new IllegalStateException("the shop has ended");
+            Optional<String> seen =
+                    client.get(Bytes.utf8("seen")).kv().flatMap(kv -> kv.value().text());
+            assertEquals(Optional.of(colour), seen);
+        });
     }
 }

@@ -47,10 +47,9 @@ class ComposeTlsIT {
                         "QUORATE_BACKUP_TLS_DIR", "/etc/quorate/root",
                         "QUORATE_BACKUP_OPTIONS", "--encrypt-to " + recipient.strip(),
                         "AWS_EC2_METADATA_DISABLED", "true"));
-        Eventually.holds(
-                () -> {
-                    String log = cluster.compose("logs", "backup").orFail().output();
-                    assertTrue(log.contains(".qs.age, revision "), log);
-                });
+        Eventually.holds(() -> {
+            String log = cluster.compose("logs", "backup").orFail().output();
+            assertTrue(log.contains(".qs.age, revision "), log);
+        });
     }
 }

@@ -142,13 +142,13 @@ class ImageIT {
             delimiter = '|',
             textBlock =
                     """
-        KVD_INITIAL_CLUSTER=n1=n1:7201                          | --id: with --initial-cluster
-        KVD_ID=n9 KVD_INITIAL_CLUSTER=n1=n1:7201                | n9
-        KVD_ID=n1 KVD_INITIAL_CLUSTER=n1:7201                   | KVD_INITIAL_CLUSTER
-        KVD_ID=n1 KVD_INITIAL_CLUSTER=n1=n1:port                | KVD_INITIAL_CLUSTER
-        KVD_ID=n1 KVD_INITAL_CLUSTER=n1=n1:7201                 | KVD_INITAL_CLUSTER
-        KVD_ID=n1 KVD_ELECTION_TIMEOUT=soon                     | KVD_ELECTION_TIMEOUT
-        """)
+                    KVD_INITIAL_CLUSTER=n1=n1:7201                          | --id: with --initial-cluster
+                    KVD_ID=n9 KVD_INITIAL_CLUSTER=n1=n1:7201                | n9
+                    KVD_ID=n1 KVD_INITIAL_CLUSTER=n1:7201                   | KVD_INITIAL_CLUSTER
+                    KVD_ID=n1 KVD_INITIAL_CLUSTER=n1=n1:port                | KVD_INITIAL_CLUSTER
+                    KVD_ID=n1 KVD_INITAL_CLUSTER=n1=n1:7201                 | KVD_INITAL_CLUSTER
+                    KVD_ID=n1 KVD_ELECTION_TIMEOUT=soon                     | KVD_ELECTION_TIMEOUT
+                    """)
     void anEnvironmentThatMakesNoSenseIsRefusedByName(String environment, String named) {
         List<String> arguments = new ArrayList<>();
         for (String variable : environment.split(" ", -1))

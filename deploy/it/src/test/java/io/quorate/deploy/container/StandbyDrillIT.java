@@ -110,16 +110,15 @@ class StandbyDrillIT {
         try {
             var _ = writer.scheduleWithFixedDelay(put, 0, 20, TimeUnit.MILLISECONDS);
             long coveredNanos =
-                    Eventually.get(
-                            () -> {
-                                long covered = System.nanoTime() - awaitLag(west, "west").toNanos();
-                                long older =
-                                        acknowledgedNanos.values().stream()
-                                                .filter(nanos -> nanos - covered < 0)
-                                                .count();
-                                assertTrue(older >= 100, older + " writes are older than the lag");
-                                return covered;
-                            });
+                    Eventually.get(() -> {
+                        long covered = System.nanoTime() - awaitLag(west, "west").toNanos();
+                        long older =
+                                acknowledgedNanos.values().stream()
+                                        .filter(nanos -> nanos - covered < 0)
+                                        .count();
+                        assertTrue(older >= 100, older + " writes are older than the lag");
+                        return covered;
+                    });
 
             run("standby promote");
 

@@ -128,11 +128,10 @@ final class ActivityStarter {
                 Stream.generate(() -> ledger.begin(kind)).limit(IMPORTED_KEYS).toList();
         String lines = writes.stream().map(ActivityStarter::line).collect(Collectors.joining());
         String file = fleet.write("import.jsonl", lines).toString();
-        return inBackground(
-                () -> {
-                    if (kvctl("import", file, "--keyspace=" + kind.keyspace()))
-                        writes.forEach(ledger::acknowledged);
-                });
+        return inBackground(() -> {
+            if (kvctl("import", file, "--keyspace=" + kind.keyspace()))
+                writes.forEach(ledger::acknowledged);
+        });
     }
 
     private static String line(Write write) {

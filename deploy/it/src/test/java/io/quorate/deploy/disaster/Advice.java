@@ -85,13 +85,12 @@ record Advice(JsonNode json) {
                         .collect(Collectors.joining(", "));
         return json.path("findings")
                 .valueStream()
-                .map(
-                        it ->
-                                "\n  %s %s: %s"
-                                        .formatted(
-                                                it.path("severity").asString(),
-                                                it.path("kind").asString(),
-                                                it.path("cause").asString()))
+                .map(it ->
+                        "\n  %s %s: %s"
+                                .formatted(
+                                        it.path("severity").asString(),
+                                        it.path("kind").asString(),
+                                        it.path("cause").asString()))
                 .collect(Collectors.joining("", (isHealthy() ? "healthy; " : "") + members, ""));
     }
 }

@@ -90,11 +90,10 @@ final class ClusterSetup {
     private boolean isSettled(KvClient client) {
         return fleet.endpoints().stream()
                 .map(address -> client.statusAsync(address).exceptionally(_ -> null).join())
-                .allMatch(
-                        status ->
-                                status != null
-                                        && status.clusterVersion() >= LocalCluster.NEWEST_VERSION
-                                        && status.phase() == MemberStatus.Phase.SETTLED);
+                .allMatch(status ->
+                        status != null
+                                && status.clusterVersion() >= LocalCluster.NEWEST_VERSION
+                                && status.phase() == MemberStatus.Phase.SETTLED);
     }
 
     private void turnUsersOn(KvClient anonymous) {

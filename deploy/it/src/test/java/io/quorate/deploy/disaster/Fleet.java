@@ -173,13 +173,9 @@ final class Fleet implements AutoCloseable {
                             .map(from -> PartitionableCluster.hello(from.id(), to.id()))
                             .toList();
             boolean isCutOff = to.isCutOff;
-            to.proxy.ifPresent(
-                    proxy ->
-                            proxy.block(
-                                    opening ->
-                                            isCutOff
-                                                    || hellos.stream()
-                                                            .anyMatch(opening::contains)));
+            to.proxy.ifPresent(proxy ->
+                    proxy.block(
+                            opening -> isCutOff || hellos.stream().anyMatch(opening::contains)));
         }
     }
 

@@ -50,10 +50,9 @@ final class LossCheck {
         Set<KeyspaceKind> announced = kinds(step.losses().keySet());
         Set<KeyspaceKind> torn = kinds(step.torn());
         step.losses()
-                .forEach(
-                        (keyspace, extent) -> {
-                            if (extent.equals("all")) torn.addAll(kinds(List.of(keyspace)));
-                        });
+                .forEach((keyspace, extent) -> {
+                    if (extent.equals("all")) torn.addAll(kinds(List.of(keyspace)));
+                });
         for (KeyspaceKind kind : announced) {
             if (hasIntactMajority(kind, replicas))
                 doubts.put(kind, "the step %s, with the disks %s".formatted(step.kind(), replicas));
@@ -111,13 +110,11 @@ final class LossCheck {
 
     /** Call it after the last read. A loss that has come true was not announced without cause. */
     void verify() {
-        doubts.forEach(
-                (kind, facts) -> {
-                    if (ledger.hasLostWrites(kind)) return;
-                    throw new Violation(
-                            Rule.LOSS_WITHOUT_CAUSE,
-                            "'%s' had an intact majority before %s"
-                                    .formatted(kind.keyspace(), facts));
-                });
+        doubts.forEach((kind, facts) -> {
+            if (ledger.hasLostWrites(kind)) return;
+            throw new Violation(
+                    Rule.LOSS_WITHOUT_CAUSE,
+                    "'%s' had an intact majority before %s".formatted(kind.keyspace(), facts));
+        });
     }
 }

@@ -156,13 +156,12 @@ final class Operator {
     /** Whether a step leaves nothing to do, as when it blames a network that is intact. */
     boolean onlyWaits(Advice.Step step) {
         return step.actions().stream()
-                .allMatch(
-                        action ->
-                                switch (action.required("action").asString()) {
-                                    case "wait" -> true;
-                                    case "manual" -> cutOffAmong(action).isEmpty();
-                                    default -> false;
-                                });
+                .allMatch(action ->
+                        switch (action.required("action").asString()) {
+                            case "wait" -> true;
+                            case "manual" -> cutOffAmong(action).isEmpty();
+                            default -> false;
+                        });
     }
 
     /** Carries out the actions in order, up to the first that fails. */

@@ -80,12 +80,9 @@ final class RemovalCheck {
         String address = machine.node.clientAddress();
         try (KvClient client = fleet.client(List.of(address), STATUS_TIMEOUT)) {
             return client.statusAsync(address)
-                    .thenApply(
-                            status ->
-                                    status.members().isEmpty()
-                                            || KNOWS_REMOVAL
-                                                    .matcher(status.problems().toString())
-                                                    .find())
+                    .thenApply(status ->
+                            status.members().isEmpty()
+                                    || KNOWS_REMOVAL.matcher(status.problems().toString()).find())
                     .exceptionally(_ -> false)
                     .join();
         }

@@ -116,12 +116,11 @@ final class Workload implements AutoCloseable {
         CompletableFuture<?> put = put(client, write);
         if (random.nextInt(DELETE_PERIOD) > 0) return put;
         KvClient keyspace = client.keyspace(kind.keyspace());
-        return put.thenCompose(
-                _ -> {
-                    ledger.beginDelete(write);
-                    return counted(keyspace.deleteAsync(write.keyBytes()), it -> it.header())
-                            .thenRun(() -> ledger.deleted(write));
-                });
+        return put.thenCompose(_ -> {
+            ledger.beginDelete(write);
+            return counted(keyspace.deleteAsync(write.keyBytes()), it -> it.header())
+                    .thenRun(() -> ledger.deleted(write));
+        });
     }
 
     CompletableFuture<Void> put(KvClient through, Write write) {
@@ -170,21 +169,19 @@ final class Workload implements AutoCloseable {
         long begunAt = ledger.now();
         KvClient keyspace = through.keyspace(kind.keyspace());
         return counted(keyspace.rangeAsync(RangeQuery.prefix(Ledger.PREFIX)), RangeResult::header)
-                .thenApply(
-                        found -> {
-                            ledger.checkRead(kind, begunAt, found.kvs());
-                            return found;
-                        });
+                .thenApply(found -> {
+                    ledger.checkRead(kind, begunAt, found.kvs());
+                    return found;
+                });
     }
 
     private <T> CompletableFuture<T> counted(
             CompletableFuture<T> call, Function<T, Header> header) {
-        return call.thenCompose(
-                result ->
-                        fleet.hasReturnedAfterRemoval(header.apply(result).node())
-                                ? CompletableFuture.failedFuture(
-                                        new IllegalStateException("a removed node has answered"))
-                                : CompletableFuture.completedFuture(result));
+        return call.thenCompose(result ->
+                fleet.hasReturnedAfterRemoval(header.apply(result).node())
+                        ? CompletableFuture.failedFuture(
+                                new IllegalStateException("a removed node has answered"))
+                        : CompletableFuture.completedFuture(result));
     }
 
     @Override

@@ -157,10 +157,9 @@ class EtcdApiIT {
         assertEquals(
                 keys,
                 events.stream()
-                        .filter(
-                                its ->
-                                        its.getKv().getModRevision() == revision
-                                                && its.getPrevKv().getValue().size() == valueBytes)
+                        .filter(its ->
+                                its.getKv().getModRevision() == revision
+                                        && its.getPrevKv().getValue().size() == valueBytes)
                         .count());
         assertEquals(
                 keys,

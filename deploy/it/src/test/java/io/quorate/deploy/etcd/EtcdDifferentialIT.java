@@ -205,13 +205,11 @@ class EtcdDifferentialIT {
     private static boolean mayHaveBoth(Message request, String... errors) {
         String text = request.toString();
         return Stream.of(errors)
-                .allMatch(
-                        error ->
-                                (error.endsWith("lease not found") && text.contains("lease: "))
-                                        || (error.endsWith("key not found")
-                                                && text.contains("ignore_"))
-                                        || (error.contains("required revision")
-                                                && text.contains(" revision: ")));
+                .allMatch(error ->
+                        (error.endsWith("lease not found") && text.contains("lease: "))
+                                || (error.endsWith("key not found") && text.contains("ignore_"))
+                                || (error.contains("required revision")
+                                        && text.contains(" revision: ")));
     }
 
     private <Q extends Message, A extends Message> Object answer(

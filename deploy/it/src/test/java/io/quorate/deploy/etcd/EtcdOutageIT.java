@@ -92,12 +92,11 @@ class EtcdOutageIT {
     }
 
     private Iterator<String> watch(boolean needsLeader) {
-        return Eventually.get(
-                () -> {
-                    Iterator<String> lines = post("/v3/watch", WATCH, needsLeader);
-                    assertNext("\"created\":true", lines);
-                    return lines;
-                });
+        return Eventually.get(() -> {
+            Iterator<String> lines = post("/v3/watch", WATCH, needsLeader);
+            assertNext("\"created\":true", lines);
+            return lines;
+        });
     }
 
     private static void assertNext(String words, Iterator<String> lines) {
@@ -228,12 +227,11 @@ class EtcdOutageIT {
 
     private EtcdClient signedIn(String password) {
         String answer =
-                Eventually.get(
-                        () -> {
-                            String line = post("/v3/auth/authenticate", password, false).next();
-                            assertTrue(line.contains("\"token\""), line);
-                            return line;
-                        });
+                Eventually.get(() -> {
+                    String line = post("/v3/auth/authenticate", password, false).next();
+                    assertTrue(line.contains("\"token\""), line);
+                    return line;
+                });
         String token = answer.replaceFirst(".*\"token\":\"([^\"]+)\".*", "$1");
         return EtcdClient.with(node.clientAddress(), "token", token);
     }
@@ -367,14 +365,12 @@ class EtcdOutageIT {
 
         String range = "{\"key\":\"" + KEY + "\",\"serializable\":true}";
         String first =
-                Eventually.get(
-                        () -> {
-                            String answer =
-                                    assertDoesNotThrow(
-                                            () -> post("/v3/kv/range", range, false).next());
-                            assertTrue(answer.contains("\"header\""), answer);
-                            return answer;
-                        });
+                Eventually.get(() -> {
+                    String answer =
+                            assertDoesNotThrow(() -> post("/v3/kv/range", range, false).next());
+                    assertTrue(answer.contains("\"header\""), answer);
+                    return answer;
+                });
         assertTrue(first.contains("\"kvs\""), first);
     }
 

@@ -111,14 +111,13 @@ class JetcdIT {
             var leader =
                     done(() -> elections.campaign(text("election"), lease, text("new")))
                             .getLeader();
-            turns.take(
-                    () -> {
-                        done(() -> elections.proclaim(leader, text("of " + lease)));
-                        assertEquals(
-                                text("of " + lease),
-                                done(() -> elections.leader(text("election"))).getKv().getValue());
-                        return null;
-                    });
+            turns.take(() -> {
+                done(() -> elections.proclaim(leader, text("of " + lease)));
+                assertEquals(
+                        text("of " + lease),
+                        done(() -> elections.leader(text("election"))).getKv().getValue());
+                return null;
+            });
             done(() -> elections.resign(leader));
         }
         return null;

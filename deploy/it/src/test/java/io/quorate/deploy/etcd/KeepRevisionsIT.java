@@ -372,10 +372,9 @@ class KeepRevisionsIT {
     void aFinishIsRefusedWhileEtcdIsWrittenAndTheKeyspaceCanBeDeleted() {
         var isOver = new AtomicBoolean();
         var writes =
-                CompletableFuture.runAsync(
-                        () -> {
-                            while (!isOver.get()) source.put(bytes("busy"), ALL);
-                        });
+                CompletableFuture.runAsync(() -> {
+                    while (!isOver.get()) source.put(bytes("busy"), ALL);
+                });
         try {
             assertPrints(
                     1,

@@ -76,11 +76,10 @@ class PatroniIT {
             if (!Files.exists(pid)) return;
             Optional<ProcessHandle> postgres =
                     ProcessHandle.of(Long.parseLong(Files.readAllLines(pid).getFirst()));
-            postgres.ifPresent(
-                    its -> {
-                        SystemCommands.run("kill", "-QUIT", Long.toString(its.pid()));
-                        its.onExit().join();
-                    });
+            postgres.ifPresent(its -> {
+                SystemCommands.run("kill", "-QUIT", Long.toString(its.pid()));
+                its.onExit().join();
+            });
         }
 
         @Override

@@ -305,15 +305,13 @@ class TenantsIT {
         KvdNode holder = cluster.node(holder());
         var needsLeader = opened(EtcdClient.with(ports.get(left.id()), "hasleader", "true"));
         holder.kill();
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                List.of(503, 200),
-                                assertDoesNotThrow(
-                                        () ->
-                                                List.of(
-                                                        health(ports.get(left.id())),
-                                                        health(left.clientAddress())))));
+        Eventually.holds(() ->
+                assertEquals(
+                        List.of(503, 200),
+                        assertDoesNotThrow(() ->
+                                List.of(
+                                        health(ports.get(left.id())),
+                                        health(left.clientAddress())))));
         assertRefused("no leader", () -> get(needsLeader));
         opened(new EtcdClient(left.clientAddress())).put(KEY, KEY);
         aNewWatchWaitsForALeader(needsLeader, holder);

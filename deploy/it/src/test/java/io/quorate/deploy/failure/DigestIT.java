@@ -133,17 +133,13 @@ class DigestIT {
             cluster.start(wrong);
             kept.await(DEADLINE, "differs", () -> kept.metric("quorate_states_divided") == 1);
 
-            Eventually.holds(
-                    () ->
-                            assertEquals(
-                                    "", client.placement().status().groups().getFirst().leader()));
-            Eventually.holds(
-                    () -> {
-                        ProgramResult drain =
-                                cluster.kvctl(
-                                        3, "member", "drain", wrong.id(), "--wait", "--timeout=1s");
-                        assertTrue(drain.toString().contains("still working"), drain::toString);
-                    });
+            Eventually.holds(() ->
+                    assertEquals("", client.placement().status().groups().getFirst().leader()));
+            Eventually.holds(() -> {
+                ProgramResult drain =
+                        cluster.kvctl(3, "member", "drain", wrong.id(), "--wait", "--timeout=1s");
+                assertTrue(drain.toString().contains("still working"), drain::toString);
+            });
 
             Eventually.holds(
                     () -> cluster.kvctl(0, "group", "transfer-leader", "orders", kept.id()));
@@ -154,11 +150,10 @@ class DigestIT {
     }
 
     private static void awaitBothAlike(LocalCluster cluster) {
-        Eventually.holds(
-                () -> {
-                    String told = cluster.kvctl(0, "digest", "--keyspace", "orders").text();
-                    assertEquals(2, DIGEST.matcher(told).results().count(), told);
-                });
+        Eventually.holds(() -> {
+            String told = cluster.kvctl(0, "digest", "--keyspace", "orders").text();
+            assertEquals(2, DIGEST.matcher(told).results().count(), told);
+        });
     }
 
     /** A member may miss a comparison between two in which both report. */

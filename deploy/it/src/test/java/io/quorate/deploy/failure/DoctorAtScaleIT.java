@@ -26,17 +26,13 @@ class DoctorAtScaleIT {
     /** Repeats the doctor until it shows some words. No run may exceed the default timeout. */
     private static void awaitAnswer(String endpoints, int code, String words) {
         List<Duration> times = new ArrayList<>();
-        Eventually.holds(
-                () -> {
-                    ProgramResult result =
-                            InProcessKvctl.kvctl(
-                                    endpoints,
-                                    "doctor",
-                                    "--timeout",
-                                    DEFAULT_TIMEOUT.toSeconds() + "s");
-                    times.add(result.took());
-                    assertTrue(result.expect(code).text().contains(words), result::toString);
-                });
+        Eventually.holds(() -> {
+            ProgramResult result =
+                    InProcessKvctl.kvctl(
+                            endpoints, "doctor", "--timeout", DEFAULT_TIMEOUT.toSeconds() + "s");
+            times.add(result.took());
+            assertTrue(result.expect(code).text().contains(words), result::toString);
+        });
         System.out.println("  the doctor took " + times);
         assertTrue(Collections.max(times).compareTo(DEFAULT_TIMEOUT) < 0, times::toString);
     }

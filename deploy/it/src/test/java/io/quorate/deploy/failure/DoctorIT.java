@@ -51,14 +51,12 @@ class DoctorIT {
 
     /** Waits until the first step has a kind, and returns it. */
     private static JsonNode awaitStep(String endpoints, String options, String kind) {
-        return Eventually.get(
-                () -> {
-                    ProgramResult result = kvctl(endpoints, "doctor -o json" + options).expect(1);
-                    JsonNode step =
-                            JsonMapper.shared().readTree(result.text()).at("/findings/0/steps/0");
-                    assertEquals(kind, step.get("kind").asString(), result::toString);
-                    return step;
-                });
+        return Eventually.get(() -> {
+            ProgramResult result = kvctl(endpoints, "doctor -o json" + options).expect(1);
+            JsonNode step = JsonMapper.shared().readTree(result.text()).at("/findings/0/steps/0");
+            assertEquals(kind, step.get("kind").asString(), result::toString);
+            return step;
+        });
     }
 
     /** Carries out a step that only stops and starts nodes, and runs kvd and kvctl. */
@@ -214,13 +212,11 @@ class DoctorIT {
             cluster.start(cluster.node(id));
 
             JsonNode step =
-                    Eventually.get(
-                            () -> {
-                                JsonNode first =
-                                        awaitStep(cluster.endpoints(), "", "recover_keyspace");
-                                assertTrue(first.toString().contains("--stale"), first::toString);
-                                return first;
-                            });
+                    Eventually.get(() -> {
+                        JsonNode first = awaitStep(cluster.endpoints(), "", "recover_keyspace");
+                        assertTrue(first.toString().contains("--stale"), first::toString);
+                        return first;
+                    });
             take(step, cluster);
 
             try (var fresh = LongTimeoutClient.of(cluster.endpoints())) {

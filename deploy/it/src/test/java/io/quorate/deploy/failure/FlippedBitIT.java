@@ -184,11 +184,10 @@ class FlippedBitIT {
         assertLogged("group=3 the store in ");
         assertLogged(blob + " is damaged");
         assertLogged(RESTORE);
-        Eventually.holds(
-                () -> {
-                    assertFalse(serves("ring"));
-                    assertTrue(logged().contains("every replica of this keyspace has lost data"));
-                });
+        Eventually.holds(() -> {
+            assertFalse(serves("ring"));
+            assertTrue(logged().contains("every replica of this keyspace has lost data"));
+        });
         assertLogged("group=4 the store in ");
         try (var client = LongTimeoutClient.of(node.clientAddress())) {
             putEventually(client);
@@ -288,24 +287,21 @@ class FlippedBitIT {
 
     /** A store gets its blob files some time after its first large value. */
     private void awaitBlobFiles(KvClient keyspace, String name) {
-        Eventually.holds(
-                () -> {
-                    keyspace.put(Bytes.utf8("large"), Bytes.utf8(" ".repeat(PAGE_BYTES)));
-                    assertTrue(
-                            BitFlipper.files(store(name), "OPTIONS-[0-9]+").stream()
-                                    .anyMatch(
-                                            file -> BitFlipper.read(file).contains("\"values\"")));
-                });
+        Eventually.holds(() -> {
+            keyspace.put(Bytes.utf8("large"), Bytes.utf8(" ".repeat(PAGE_BYTES)));
+            assertTrue(
+                    BitFlipper.files(store(name), "OPTIONS-[0-9]+").stream()
+                            .anyMatch(file -> BitFlipper.read(file).contains("\"values\"")));
+        });
     }
 
     /** Starts the node. It must serve all values, and have replaced these files. */
     private void isRepaired(List<Path> damaged) {
         start();
-        Eventually.holds(
-                () -> {
-                    assertAllValues();
-                    for (Path file : damaged) assertFalse(Files.exists(file), file::toString);
-                });
+        Eventually.holds(() -> {
+            assertAllValues();
+            for (Path file : damaged) assertFalse(Files.exists(file), file::toString);
+        });
         node.awaitReady();
     }
 
@@ -338,14 +334,13 @@ class FlippedBitIT {
 
     /** Returns the write's revision. */
     private static long putEventually(KvClient client) {
-        return Eventually.get(
-                () -> {
-                    try {
-                        return client.put(Bytes.utf8("after"), Bytes.EMPTY).header().revision();
-                    } catch (KvException notDone) {
-                        throw new AssertionError(notDone);
-                    }
-                });
+        return Eventually.get(() -> {
+            try {
+                return client.put(Bytes.utf8("after"), Bytes.EMPTY).header().revision();
+            } catch (KvException notDone) {
+                throw new AssertionError(notDone);
+            }
+        });
     }
 
     private List<Path> flipInSmallValue(String name) {

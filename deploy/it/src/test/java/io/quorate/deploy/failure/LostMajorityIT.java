@@ -105,14 +105,13 @@ class LostMajorityIT {
     }
 
     private static void awaitHit(KvCache cache, Bytes value) {
-        Eventually.holds(
-                () -> {
-                    long hits = cache.stats().hits();
-                    assertEquals(
-                            Optional.of(value),
-                            assertDoesNotThrow(() -> cache.get(KEPT)).kv().map(KeyValue::value));
-                    assertEquals(hits + 1, cache.stats().hits());
-                });
+        Eventually.holds(() -> {
+            long hits = cache.stats().hits();
+            assertEquals(
+                    Optional.of(value),
+                    assertDoesNotThrow(() -> cache.get(KEPT)).kv().map(KeyValue::value));
+            assertEquals(hits + 1, cache.stats().hits());
+        });
     }
 
     /** n3 hears of a change of the ring from other replicas, and nothing from the leader. */

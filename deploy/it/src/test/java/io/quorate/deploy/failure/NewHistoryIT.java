@@ -131,12 +131,11 @@ class NewHistoryIT {
         }
         Eventually.holds(() -> atHeir("get key").expect(0));
         if (way == Way.SURVIVING_STANDBY)
-            Eventually.holds(
-                    () -> {
-                        // It finds nothing to give up until the ring knows of the removal.
-                        atHeir("keyspace recover carts --accept-data-loss").expect(0);
-                        atHeir("--keyspace carts --timeout 2s put probe 1").expect(0);
-                    });
+            Eventually.holds(() -> {
+                // It finds nothing to give up until the ring knows of the removal.
+                atHeir("keyspace recover carts --accept-data-loss").expect(0);
+                atHeir("--keyspace carts --timeout 2s put probe 1").expect(0);
+            });
     }
 
     private void restartHeir(String... flags) {
@@ -153,11 +152,10 @@ class NewHistoryIT {
     }
 
     private static void assertRefused(Executable call, Reason... reasons) {
-        Eventually.holds(
-                () -> {
-                    KvException why = assertThrows(KvException.class, call);
-                    assertTrue(List.of(reasons).contains(why.reason()), why::toString);
-                });
+        Eventually.holds(() -> {
+            KvException why = assertThrows(KvException.class, call);
+            assertTrue(List.of(reasons).contains(why.reason()), why::toString);
+        });
     }
 
     @ParameterizedTest
@@ -200,13 +198,10 @@ class NewHistoryIT {
     }
 
     private static void awaitValue(KvCache cache, Bytes value) {
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                Optional.of(value),
-                                assertDoesNotThrow(() -> cache.get(KEY))
-                                        .kv()
-                                        .map(KeyValue::value)));
+        Eventually.holds(() ->
+                assertEquals(
+                        Optional.of(value),
+                        assertDoesNotThrow(() -> cache.get(KEY)).kv().map(KeyValue::value)));
     }
 
     private static void checkSession(Session session) {

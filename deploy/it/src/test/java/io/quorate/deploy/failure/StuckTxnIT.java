@@ -123,10 +123,8 @@ class StuckTxnIT {
     private static KvdNode takeLeaderFromStuckGroup(LocalCluster cluster, KvClient client) {
         cluster.awaitNewestVersion();
         cluster.kvctl(0, "keyspace", "create", "stuck", "--group", "new", "--engine", "paxos");
-        Eventually.changesMembers(
-                () ->
-                        InProcessKvctl.kvctl(
-                                cluster.endpoints(), "member", "write-quorum", "2", "2"));
+        Eventually.changesMembers(() ->
+                InProcessKvctl.kvctl(cluster.endpoints(), "member", "write-quorum", "2", "2"));
         cluster.node("n5").kill();
         Eventually.holds(() -> cluster.kvctl(0, "group", "transfer-leader", "stuck", "n4"));
         cluster.node("n4").kill();
@@ -140,13 +138,12 @@ class StuckTxnIT {
      */
     private static void whileLocked(KvClient client, Runnable action) {
         CompletableFuture<MultiTxnResult> txn = client.txnAsync(TXN);
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                List.of(List.of(2)),
-                                client.transactions().list().transactions().stream()
-                                        .map(Transactions.Open::waitsFor)
-                                        .toList()));
+        Eventually.holds(() ->
+                assertEquals(
+                        List.of(List.of(2)),
+                        client.transactions().list().transactions().stream()
+                                .map(Transactions.Open::waitsFor)
+                                .toList()));
         action.run();
 
         assertEquals(

@@ -55,20 +55,15 @@ public final class DataAssertions {
 
     /** The same for the writers of several keyspaces, by name, with linearizable reads. */
     public static void assertHolds(Map<String, RecordingWriter> writers, KvdNode node) {
-        writers.forEach(
-                (name, writer) -> {
-                    var found =
-                            contents(
-                                    "lane-",
-                                    node,
-                                    Consistency.LINEARIZABLE,
-                                    client -> client.keyspace(name));
-                    assertFound(
-                            writer.acknowledged(),
-                            writer.unknown(),
-                            found,
-                            name + " at " + node.id());
-                });
+        writers.forEach((name, writer) -> {
+            var found =
+                    contents(
+                            "lane-",
+                            node,
+                            Consistency.LINEARIZABLE,
+                            client -> client.keyspace(name));
+            assertFound(writer.acknowledged(), writer.unknown(), found, name + " at " + node.id());
+        });
     }
 
     private static void assertFound(

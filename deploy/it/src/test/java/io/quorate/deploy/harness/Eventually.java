@@ -23,11 +23,10 @@ public final class Eventually {
     private Eventually() {}
 
     public static void holds(Runnable assertions) {
-        get(
-                () -> {
-                    assertions.run();
-                    return true;
-                });
+        get(() -> {
+            assertions.run();
+            return true;
+        });
     }
 
     /**
@@ -46,13 +45,12 @@ public final class Eventually {
      */
     public static void changesMembers(Supplier<ProgramResult> command) {
         var mayBeDone = new AtomicBoolean();
-        holds(
-                () -> {
-                    ProgramResult ended = command.get();
-                    if (ended.exitCode() == OUTCOME_UNKNOWN) mayBeDone.set(true);
-                    if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
-                    ended.expect(0);
-                });
+        holds(() -> {
+            ProgramResult ended = command.get();
+            if (ended.exitCode() == OUTCOME_UNKNOWN) mayBeDone.set(true);
+            if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
+            ended.expect(0);
+        });
     }
 
     /**
@@ -61,14 +59,13 @@ public final class Eventually {
      */
     public static ProgramResult refused(String words, Supplier<ProgramResult> command) {
         ProgramResult last =
-                get(
-                        () -> {
-                            ProgramResult ended = command.get();
-                            assertNotEquals(OUTCOME_UNKNOWN, ended.exitCode(), ended::toString);
-                            if (ended.exitCode() == NOT_DONE)
-                                assertTrue(ended.err().contains(words), ended::toString);
-                            return ended;
-                        });
+                get(() -> {
+                    ProgramResult ended = command.get();
+                    assertNotEquals(OUTCOME_UNKNOWN, ended.exitCode(), ended::toString);
+                    if (ended.exitCode() == NOT_DONE)
+                        assertTrue(ended.err().contains(words), ended::toString);
+                    return ended;
+                });
         assertNotEquals(0, last.exitCode(), last::toString);
         assertTrue(last.err().contains(words), last::toString);
         return last;

@@ -54,11 +54,8 @@ public final class LeaderlessTime {
     private static Stream<Change> changes(KvdNode node) {
         return LEADER.matcher(node.log())
                 .results()
-                .map(
-                        line ->
-                                new Change(
-                                        Instant.parse(line.group(1)),
-                                        node,
-                                        !line.group(2).equals("none")));
+                .map(line ->
+                        new Change(
+                                Instant.parse(line.group(1)), node, !line.group(2).equals("none")));
     }
 }

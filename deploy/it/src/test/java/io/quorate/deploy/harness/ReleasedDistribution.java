@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 /**
  * The distribution of a released version: its own programs and messages, compiled from the
  * repository's history, and its own RocksDB. The other libraries and the runtime are those of the
- * distribution under test. The first process that asks compiles it. The result stays in the user's cache, {@code
- * ~/.cache/quorate/released}, and serves all builds with the same libraries.
+ * distribution under test. The first process that asks compiles it. The result stays in the user's
+ * cache, {@code ~/.cache/quorate/released}, and serves all builds with the same libraries.
  */
 public final class ReleasedDistribution {
 
@@ -114,9 +114,12 @@ public final class ReleasedDistribution {
     private static void installRocksDb(Path distribution) throws IOException {
         Files.copy(ROCKSDB, jar(distribution, "rocksdbjni-"), StandardCopyOption.REPLACE_EXISTING);
         try (var released = new JarFile(ROCKSDB.toFile());
-                var libraries = Files.newDirectoryStream(distribution.resolve("lib/native"), "librocksdbjni*")) {
+                var libraries =
+                        Files.newDirectoryStream(
+                                distribution.resolve("lib/native"), "librocksdbjni*")) {
             Path library = libraries.iterator().next();
-            var content = released.getInputStream(released.getEntry(library.getFileName().toString()));
+            var content =
+                    released.getInputStream(released.getEntry(library.getFileName().toString()));
             Files.copy(content, library, StandardCopyOption.REPLACE_EXISTING);
         }
     }

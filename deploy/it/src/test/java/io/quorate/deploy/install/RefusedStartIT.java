@@ -72,14 +72,14 @@ class RefusedStartIT {
             delimiter = '|',
             textBlock =
                     """
-        --frobnicate 1                                                       | --frobnicate
-        --id n1 --id n2                                                      | --id
-        --id n9 --initial-cluster n1=127.0.0.1:7201,n2=127.0.0.1:7202        | n9
-        --id n1 --initial-cluster n1=127.0.0.1:7201,n2=127.0.0.1:7201        | 127.0.0.1:7201
-        --id n1 --initial-cluster n1=127.0.0.1:7201 --peer-listen 0.0.0.0:9  | contradicts
-        --client-listen 127.0.0.1:7101 --http-listen 127.0.0.1:7101          | 127.0.0.1:7101
-        --client-listen 127.0.0.1:65536                                      | 65536
-        """)
+                    --frobnicate 1                                                       | --frobnicate
+                    --id n1 --id n2                                                      | --id
+                    --id n9 --initial-cluster n1=127.0.0.1:7201,n2=127.0.0.1:7202        | n9
+                    --id n1 --initial-cluster n1=127.0.0.1:7201,n2=127.0.0.1:7201        | 127.0.0.1:7201
+                    --id n1 --initial-cluster n1=127.0.0.1:7201 --peer-listen 0.0.0.0:9  | contradicts
+                    --client-listen 127.0.0.1:7101 --http-listen 127.0.0.1:7101          | 127.0.0.1:7101
+                    --client-listen 127.0.0.1:65536                                      | 65536
+                    """)
     void aCommandLineThatMakesNoSenseTouchesNothing(String flags, String named) {
         Path dataDir = directory.resolve("untouched");
         List<String> arguments = new ArrayList<>(List.of(flags.split(" ")));

@@ -103,10 +103,9 @@ final class RecordedClient implements AutoCloseable {
     /** Whether the member at an address was the last to grant or renew a lease. */
     boolean renewsAt(String address) {
         return attempts.stream()
-                .filter(
-                        each ->
-                                each.isOf(LeasesGrpc.getGrantMethod())
-                                        || each.isOf(LeasesGrpc.getKeepOnceMethod()))
+                .filter(each ->
+                        each.isOf(LeasesGrpc.getGrantMethod())
+                                || each.isOf(LeasesGrpc.getKeepOnceMethod()))
                 .filter(Attempt::hasSucceeded)
                 .reduce((_, later) -> later)
                 .filter(last -> last.address().equals(address))

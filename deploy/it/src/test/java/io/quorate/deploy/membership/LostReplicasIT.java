@@ -42,20 +42,19 @@ class LostReplicasIT {
     }
 
     private static void assertHolds(KvdNode node, String name) {
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                name + "\n",
-                                InProcessKvctl.kvctl(
-                                                node.clientAddress(),
-                                                "get",
-                                                "key",
-                                                "--keyspace",
-                                                name,
-                                                "--consistency",
-                                                "eventual")
-                                        .expect(0)
-                                        .text()));
+        Eventually.holds(() ->
+                assertEquals(
+                        name + "\n",
+                        InProcessKvctl.kvctl(
+                                        node.clientAddress(),
+                                        "get",
+                                        "key",
+                                        "--keyspace",
+                                        name,
+                                        "--consistency",
+                                        "eventual")
+                                .expect(0)
+                                .text()));
     }
 
     private static ProgramResult kvctl(KvdNode node, String words) {
@@ -101,30 +100,26 @@ class LostReplicasIT {
             long revision = client.keyspaces().describe("again").header().revision();
 
             cluster.node("n3").kill();
-            Eventually.holds(
-                    () ->
-                            assertTrue(
-                                    kvctl(asked, "group describe again")
-                                            .expect(3)
-                                            .toString()
-                                            .contains("no replica of group")));
+            Eventually.holds(() ->
+                    assertTrue(
+                            kvctl(asked, "group describe again")
+                                    .expect(3)
+                                    .toString()
+                                    .contains("no replica of group")));
             Eventually.hasKnownOutcome(() -> kvctl(asked, "member remove n3 --force --wait"));
             for (String name : List.of("users", "again", "gone")) {
-                Eventually.holds(
-                        () ->
-                                assertLost(
-                                        kvctl(asked, "range --prefix k --keyspace " + name), name));
+                Eventually.holds(() ->
+                        assertLost(kvctl(asked, "range --prefix k --keyspace " + name), name));
                 assertEquals(Keyspace.Condition.LOST, listed(client, name).condition());
             }
             assertLost(kvctl(asked, "get key --consistency eventual --keyspace again"), "again");
             assertLost(kvctl(asked, "group describe again"), "again");
             assertLost(kvctl(asked, "export --keyspace users"), "users");
             kvctl(asked, "snapshot save " + folder.resolve("backup")).expect(3);
-            Eventually.holds(
-                    () -> {
-                        String health = kvctl(asked, "health").expect(1).text();
-                        assertTrue(health.contains("(gone) is lost"), health);
-                    });
+            Eventually.holds(() -> {
+                String health = kvctl(asked, "health").expect(1).text();
+                assertTrue(health.contains("(gone) is lost"), health);
+            });
             kvctl(asked, "member add --learner n4=127.0.0.1:1 --dry-run").expect(0);
             assertTrue(
                     kvctl(asked, "keyspace delete gone")
@@ -150,13 +145,12 @@ class LostReplicasIT {
                     kvctl(asked, "watch key --keyspace again --from " + revision)
                             .toString()
                             .contains("compacted"));
-            Eventually.holds(
-                    () ->
-                            InProcessKvctl.kvctl(
-                                            asked.clientAddress(),
-                                            "txn",
-                                            "in again: put k 1; in users: put k 1")
-                                    .expect(0));
+            Eventually.holds(() ->
+                    InProcessKvctl.kvctl(
+                                    asked.clientAddress(),
+                                    "txn",
+                                    "in again: put k 1; in users: put k 1")
+                            .expect(0));
             kvctl(asked, "snapshot save --up-to-date " + folder.resolve("backup")).expect(0);
             Eventually.holds(() -> kvctl(asked, "health --all").expect(0));
         }
@@ -180,14 +174,11 @@ class LostReplicasIT {
                     "quorum",
                     "--replicas",
                     "n1,n2,n4");
-            Eventually.holds(
-                    () -> {
-                        String all =
-                                kvctl(cluster.node("n5"), "keyspace list -o json").expect(0).text();
-                        assertTrue(
-                                all.matches("(?s).*\"name\":\"ring\"[^\n]*\"size_unknown\":true.*"),
-                                all);
-                    });
+            Eventually.holds(() -> {
+                String all = kvctl(cluster.node("n5"), "keyspace list -o json").expect(0).text();
+                assertTrue(
+                        all.matches("(?s).*\"name\":\"ring\"[^\n]*\"size_unknown\":true.*"), all);
+            });
             create(cluster, client, "single", 1);
             Placement.Group single = client.placement().status().groups().getLast();
             moveTo(cluster, single, single.replicas().getFirst(), "n1");
@@ -199,35 +190,29 @@ class LostReplicasIT {
                     "n3 still answers", () -> kvctl(asked, "placement recover n1 n2 n3"));
             Eventually.refused("name the members", () -> kvctl(asked, "placement recover"));
             Eventually.refused("n9 is not a member", () -> kvctl(asked, "placement recover n9"));
-            Eventually.holds(
-                    () -> {
-                        ProgramResult plan =
-                                kvctl(asked, "placement recover n1 n2 --dry-run").expect(0);
-                        assertTrue(plan.text().contains("and are lost: single"), plan::toString);
-                        assertTrue(plan.text().contains("default, ring\n"), plan::toString);
-                    });
+            Eventually.holds(() -> {
+                ProgramResult plan = kvctl(asked, "placement recover n1 n2 --dry-run").expect(0);
+                assertTrue(plan.text().contains("and are lost: single"), plan::toString);
+                assertTrue(plan.text().contains("default, ring\n"), plan::toString);
+            });
             ProgramResult done = kvctl(asked, "placement recover n1 n2").expect(0);
 
             assertTrue(
                     done.text().endsWith("the members n3, n4, n5; all others are removed\n"),
                     done::toString);
             Eventually.holds(() -> assertLost(kvctl(asked, "get key --keyspace single"), "single"));
-            Eventually.holds(
-                    () -> {
-                        String recorded = kvctl(asked, "standby losses").expect(0).text();
-                        assertTrue(
-                                recorded.matches("(?s).*\n1 +single +- +all keys\n.*"), recorded);
-                    });
+            Eventually.holds(() -> {
+                String recorded = kvctl(asked, "standby losses").expect(0).text();
+                assertTrue(recorded.matches("(?s).*\n1 +single +- +all keys\n.*"), recorded);
+            });
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete single"));
             assertHolds(asked, "own");
             Eventually.hasKnownOutcome(() -> kvctl(asked, "keyspace delete own"));
             client.placement().resume();
-            Eventually.holds(
-                    () -> {
-                        for (Placement.Group group : client.placement().status().groups())
-                            assertEquals(
-                                    List.of("n3", "n4", "n5"), group.replicas(), group::toString);
-                    });
+            Eventually.holds(() -> {
+                for (Placement.Group group : client.placement().status().groups())
+                    assertEquals(List.of("n3", "n4", "n5"), group.replicas(), group::toString);
+            });
             for (String name : List.of("a", "b", "c")) {
                 for (String id : List.of("n3", "n4", "n5")) assertHolds(cluster.node(id), name);
                 client.exactlyOnce().keyspace(name).delete(Bytes.utf8("key"));

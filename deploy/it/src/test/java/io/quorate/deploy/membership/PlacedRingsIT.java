@@ -50,11 +50,10 @@ class PlacedRingsIT {
                 assertEquals(List.of(), client.placement().status().rings());
 
                 Eventually.holds(() -> cluster.kvctl(0, "placement", "voters", "3"));
-                Eventually.holds(
-                        () -> {
-                            cluster.kvctl(0, "keyspace", "rebalance", "--apply");
-                            assertBalanced(client.placement().status());
-                        });
+                Eventually.holds(() -> {
+                    cluster.kvctl(0, "keyspace", "rebalance", "--apply");
+                    assertBalanced(client.placement().status());
+                });
                 Eventually.holds(() -> cluster.kvctl(0, "member", "drain", "n4", "--wait"));
                 assertEquals(List.of(), client.placement().status().groupsOn("n4"));
                 Eventually.holds(
@@ -91,10 +90,9 @@ class PlacedRingsIT {
 
     private static void assertHolds(KvClient keyspace, RecordingWriter writer) {
         writer.acknowledged()
-                .forEach(
-                        (key, value) ->
-                                assertEquals(
-                                        Optional.of(Bytes.utf8(value)),
-                                        keyspace.get(Bytes.utf8(key)).kv().map(KeyValue::value)));
+                .forEach((key, value) ->
+                        assertEquals(
+                                Optional.of(Bytes.utf8(value)),
+                                keyspace.get(Bytes.utf8(key)).kv().map(KeyValue::value)));
     }
 }

@@ -98,16 +98,9 @@ class ScaleOutIT {
             try {
                 grow(cluster, client);
                 requireAnyMemberServes(cluster, client);
-                Eventually.holds(
-                        () ->
-                                cluster.kvctl(
-                                        0,
-                                        "snapshot",
-                                        "save",
-                                        "--directory",
-                                        backup,
-                                        "--timeout",
-                                        "30s"));
+                Eventually.holds(() ->
+                        cluster.kvctl(
+                                0, "snapshot", "save", "--directory", backup, "--timeout", "30s"));
                 shrink(cluster, client);
             } finally {
                 isStopped.set(true);
@@ -126,11 +119,9 @@ class ScaleOutIT {
             assertTrue(Finding.worst(findings).holds(), findings::toString);
             Eventually.holds(() -> cluster.kvctl(0, "digest"));
             Eventually.holds(() -> cluster.kvctl(0, "health"));
-            Eventually.holds(
-                    () ->
-                            assertEquals(
-                                    "",
-                                    cluster.kvctl(0, "transactions", "list", "-o", "json").text()));
+            Eventually.holds(() ->
+                    assertEquals(
+                            "", cluster.kvctl(0, "transactions", "list", "-o", "json").text()));
         }
         restore(backup);
     }
@@ -292,10 +283,9 @@ class ScaleOutIT {
                             }
                             return condition.test(seen.get())
                                     && seen.get().groups().stream()
-                                            .allMatch(
-                                                    its ->
-                                                            its.move().isEmpty()
-                                                                    && its.replicas().size() == 3);
+                                            .allMatch(its ->
+                                                    its.move().isEmpty()
+                                                            && its.replicas().size() == 3);
                         });
         writers.values().forEach(writer -> writer.awaitAcknowledged(3));
         long before = transfers.transfers();

@@ -323,10 +323,8 @@ class StandbyIT {
     /** Repeats a command until it prints what docs/users/kvctl.md shows. */
     private static void awaitJsonOfThePage(List<KvdNode> at, String command) {
         String shown = page.get(page.indexOf("$ kvctl " + command) + 1).replaceAll(VARYING, "");
-        Eventually.holds(
-                () ->
-                        assertEquals(
-                                shown, kvctl(at, command).text().strip().replaceAll(VARYING, "")));
+        Eventually.holds(() ->
+                assertEquals(shown, kvctl(at, command).text().strip().replaceAll(VARYING, "")));
     }
 
     private static void assertFails(Reason reason, Executable call) {

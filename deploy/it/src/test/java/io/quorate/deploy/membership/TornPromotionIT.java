@@ -94,12 +94,11 @@ class TornPromotionIT {
         Bytes earlier = Bytes.utf8("earlier");
         client.exactlyOnce().keyspace("orders").put(earlier, earlier);
         try (var local = LongTimeoutClient.of(learner.clientAddress(), Consistency.EVENTUAL)) {
-            Eventually.holds(
-                    () -> {
-                        var read = assertDoesNotThrow(() -> local.keyspace("orders").get(earlier));
-                        assertEquals(learner.id(), read.header().node());
-                        assertTrue(read.kv().isPresent());
-                    });
+            Eventually.holds(() -> {
+                var read = assertDoesNotThrow(() -> local.keyspace("orders").get(earlier));
+                assertEquals(learner.id(), read.header().node());
+                assertTrue(read.kv().isPresent());
+            });
         }
     }
 

@@ -33,11 +33,9 @@ final class MetricsTable {
         var metrics = new TreeMap<String, String>();
         METRIC.matcher(page())
                 .results()
-                .forEach(
-                        row ->
-                                metrics.put(
-                                        row.group(1),
-                                        describe(row.group(2), names(row.group(3), "`"))));
+                .forEach(row ->
+                        metrics.put(
+                                row.group(1), describe(row.group(2), names(row.group(3), "`"))));
         return metrics;
     }
 
@@ -72,16 +70,13 @@ final class MetricsTable {
             names.remove("le");
         }
         var metrics = new TreeMap<String, String>();
-        types.forEach(
-                (name, type) -> {
-                    if (name.endsWith("_max")
-                            && types.containsKey(name.substring(0, name.length() - 4))) return;
-                    String sample =
-                            type.equals("histogram") || type.equals("summary")
-                                    ? name + "_count"
-                                    : name;
-                    metrics.put(name, describe(type, labels.getOrDefault(sample, new TreeSet<>())));
-                });
+        types.forEach((name, type) -> {
+            if (name.endsWith("_max") && types.containsKey(name.substring(0, name.length() - 4)))
+                return;
+            String sample =
+                    type.equals("histogram") || type.equals("summary") ? name + "_count" : name;
+            metrics.put(name, describe(type, labels.getOrDefault(sample, new TreeSet<>())));
+        });
         return metrics;
     }
 

@@ -172,12 +172,11 @@ class ObserveIT {
                 .results()
                 .map(match -> match.group(1).replace("\\\"", "\"").replace("\\\\", "\\"))
                 .filter(expression -> !expression.startsWith("ALERTS"))
-                .map(
-                        expression ->
-                                expression
-                                        .replace("$__rate_interval", "1m")
-                                        .replace("$job", "quorate")
-                                        .replace("$node", ".*"))
+                .map(expression ->
+                        expression
+                                .replace("$__rate_interval", "1m")
+                                .replace("$job", "quorate")
+                                .replace("$node", ".*"))
                 .toList();
     }
 

@@ -154,10 +154,8 @@ final class BalancedCluster implements AutoCloseable {
         return client.groups().list().groups().stream()
                 .filter(group -> group.number() == number)
                 .findAny()
-                .orElseThrow(
-                        () ->
-                                new AssertionError(
-                                        "the group of " + kind.keyspace() + " is not listed"));
+                .orElseThrow(() ->
+                        new AssertionError("the group of " + kind.keyspace() + " is not listed"));
     }
 
     /** Runs {@code kvctl} through the balancer. The arguments have spaces between them. */

@@ -91,13 +91,12 @@ final class CallStats {
     @Override
     public synchronized String toString() {
         return Arrays.stream(KeyspaceKind.values())
-                        .map(
-                                kind ->
-                                        "%s %d/%d"
-                                                .formatted(
-                                                        kind.keyspace(),
-                                                        failed(kind),
-                                                        calls.getOrDefault(kind, 0)))
+                        .map(kind ->
+                                "%s %d/%d"
+                                        .formatted(
+                                                kind.keyspace(),
+                                                failed(kind),
+                                                calls.getOrDefault(kind, 0)))
                         .collect(Collectors.joining(", "))
                 + ", transactions %d/%d".formatted(txnFailures.size(), txns);
     }

@@ -92,35 +92,32 @@ final class ClientLoad implements AutoCloseable {
 
     /** Gives one caller a new client, after a task that chooses where it will connect. */
     void reconnectOne(Runnable before) {
-        paused(
-                () -> {
-                    Caller caller = callers.getFirst();
-                    caller.client.close();
-                    before.run();
-                    caller.client = connect(caller.number);
-                    caller.client.statusAsync(address).join();
-                });
+        paused(() -> {
+            Caller caller = callers.getFirst();
+            caller.client.close();
+            before.run();
+            caller.client = connect(caller.number);
+            caller.client.statusAsync(address).join();
+        });
     }
 
     /** Gives each caller a new client. */
     void reconnectAll() {
-        paused(
-                () -> {
-                    for (Caller caller : callers) {
-                        caller.client.close();
-                        caller.client = connect(caller.number);
-                    }
-                });
+        paused(() -> {
+            for (Caller caller : callers) {
+                caller.client.close();
+                caller.client = connect(caller.number);
+            }
+        });
     }
 
     /** Leaves a keyspace alone while a task runs. Afterwards it must have none of its keys. */
     void whileRecreated(KeyspaceKind kind, Runnable task) {
         boolean hadTxns = txns.isPresent();
-        paused(
-                () -> {
-                    workloads.remove(kind);
-                    txns = Optional.empty();
-                });
+        paused(() -> {
+            workloads.remove(kind);
+            txns = Optional.empty();
+        });
         task.run();
         paused(() -> workloads.put(kind, new CheckedWorkload(kind, KEYS)));
         if (hadTxns) beginTxns();
@@ -144,28 +141,26 @@ final class ClientLoad implements AutoCloseable {
         try (var client = LongTimeoutClient.of(address)) {
             txns.ifPresent(its -> its.auditSum(client));
         }
-        paused(
-                () -> {
-                    workloads.putAll(lasting);
-                    txns = lastingTxns;
-                });
+        paused(() -> {
+            workloads.putAll(lasting);
+            txns = lastingTxns;
+        });
     }
 
     /** Waits until each keyspace has served each caller several times in a row. */
     void awaitService() {
         callers.forEach(caller -> caller.cleanRounds.set(-1)); // The present round began earlier.
-        Eventually.holds(
-                () -> {
-                    for (Caller caller : callers) {
-                        if (caller.work.isDone()) caller.work.join();
-                        if (caller.cleanRounds.get() >= CLEAN_ROUNDS) continue;
-                        throw new AssertionError(
-                                "not all keyspaces serve: "
-                                        + stats
-                                        + "\n"
-                                        + stats.failures().reversed().stream().limit(3).toList());
-                    }
-                });
+        Eventually.holds(() -> {
+            for (Caller caller : callers) {
+                if (caller.work.isDone()) caller.work.join();
+                if (caller.cleanRounds.get() >= CLEAN_ROUNDS) continue;
+                throw new AssertionError(
+                        "not all keyspaces serve: "
+                                + stats
+                                + "\n"
+                                + stats.failures().reversed().stream().limit(3).toList());
+            }
+        });
     }
 
     /** Checks that no acknowledged write is lost, and that every answer so far was right. */
@@ -176,11 +171,10 @@ final class ClientLoad implements AutoCloseable {
     }
 
     void audit(KvClient client) {
-        paused(
-                () -> {
-                    workloads.values().forEach(workload -> workload.audit(client));
-                    txns.ifPresent(its -> its.audit(client));
-                });
+        paused(() -> {
+            workloads.values().forEach(workload -> workload.audit(client));
+            txns.ifPresent(its -> its.audit(client));
+        });
     }
 
     /** Lets the calls end that were under way at a kill. Chance decides which kinds they are of. */

@@ -184,44 +184,37 @@ final class GoClients implements AutoCloseable {
         put(name + "/from/" + ++checks);
         Set<String> expected = new TreeSet<>(acknowledged);
         expected.add(name + "/key/0");
-        Eventually.holds(
-                () -> {
-                    programs.forEach(
-                            (program, process) ->
-                                    assertTrue(
-                                            process.isAlive(),
-                                            () ->
-                                                    "Go's "
-                                                            + program
-                                                            + " has ended: "
-                                                            + printed(program).reversed().stream()
-                                                                    .limit(3)
-                                                                    .toList()));
-                    for (String watch : programs.keySet()) {
-                        if (!watch.endsWith("watch")) continue;
-                        List<String> seen =
-                                printed(watch).stream()
-                                        .filter(line -> line.startsWith(name))
-                                        .toList();
-                        List<String> missed = new ArrayList<>(expected);
-                        missed.removeAll(new TreeSet<>(seen));
-                        assertEquals(List.of(), missed, "what Go's " + watch + " has missed");
-                        assertEquals(
-                                new TreeSet<>(seen).size(),
-                                seen.size(),
-                                "Go's " + watch + " repeats events");
-                    }
-                    assertEquals(checks, keys("/to/").size(), "the keys of Go's mirror");
-                    assertEquals(2, keys("/lock/").size(), "the places of Go's lock");
-                    if (ClusterUsers.hasTenant())
-                        assertEquals(
-                                1,
-                                keys(tenant(), "/lock/").size(),
-                                "the places of the tenant's lock");
+        Eventually.holds(() -> {
+            programs.forEach((program, process) ->
                     assertTrue(
-                            printed("waiter").stream().noneMatch(line -> line.startsWith(name)),
-                            "two hold Go's lock");
-                });
+                            process.isAlive(),
+                            () ->
+                                    "Go's "
+                                            + program
+                                            + " has ended: "
+                                            + printed(program).reversed().stream()
+                                                    .limit(3)
+                                                    .toList()));
+            for (String watch : programs.keySet()) {
+                if (!watch.endsWith("watch")) continue;
+                List<String> seen =
+                        printed(watch).stream().filter(line -> line.startsWith(name)).toList();
+                List<String> missed = new ArrayList<>(expected);
+                missed.removeAll(new TreeSet<>(seen));
+                assertEquals(List.of(), missed, "what Go's " + watch + " has missed");
+                assertEquals(
+                        new TreeSet<>(seen).size(),
+                        seen.size(),
+                        "Go's " + watch + " repeats events");
+            }
+            assertEquals(checks, keys("/to/").size(), "the keys of Go's mirror");
+            assertEquals(2, keys("/lock/").size(), "the places of Go's lock");
+            if (ClusterUsers.hasTenant())
+                assertEquals(1, keys(tenant(), "/lock/").size(), "the places of the tenant's lock");
+            assertTrue(
+                    printed("waiter").stream().noneMatch(line -> line.startsWith(name)),
+                    "two hold Go's lock");
+        });
     }
 
     @Override

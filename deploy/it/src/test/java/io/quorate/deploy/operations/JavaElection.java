@@ -64,11 +64,10 @@ final class JavaElection implements ElectionListener, AutoCloseable {
         Bytes value = Bytes.utf8("check " + ++checks);
         assertTrue(leader.isLeading(), () -> "Java's leader: " + leader.lost().getNow(null));
         Eventually.holds(() -> assertDoesNotThrow(() -> leader.proclaim(value)));
-        Eventually.holds(
-                () -> {
-                    assertEquals(Optional.empty(), end, "the end of Java's observer");
-                    assertEquals(Optional.of(value), observed, "what Java's observer has seen");
-                });
+        Eventually.holds(() -> {
+            assertEquals(Optional.empty(), end, "the end of Java's observer");
+            assertEquals(Optional.of(value), observed, "what Java's observer has seen");
+        });
         assertFalse(candidate.isDone(), () -> "Java's candidate no longer waits: " + candidate);
     }
 

@@ -96,11 +96,10 @@ final class MemberDisk implements AutoCloseable {
 
     /** The syncs that waited go on. */
     void resume() {
-        tracer.ifPresent(
-                running -> {
-                    running.destroyForcibly();
-                    running.onExit().join();
-                });
+        tracer.ifPresent(running -> {
+            running.destroyForcibly();
+            running.onExit().join();
+        });
         tracer = Optional.empty();
     }
 

@@ -60,11 +60,10 @@ final class Operator {
     /** A new cluster refuses groups until its version has risen. */
     private static void create(BalancedCluster cluster, String name, String options) {
         String create = "keyspace create " + name + " " + options;
-        Eventually.holds(
-                () -> {
-                    ProgramResult ended = cluster.kvctl(create + " -o json");
-                    if (!ended.err().contains("KEYSPACE_EXISTS")) ended.expect(0);
-                });
+        Eventually.holds(() -> {
+            ProgramResult ended = cluster.kvctl(create + " -o json");
+            if (!ended.err().contains("KEYSPACE_EXISTS")) ended.expect(0);
+        });
     }
 
     private static void configure(BalancedCluster cluster, KeyspaceKind kind) {
@@ -140,21 +139,19 @@ final class Operator {
     /** All disks are full, and a new node takes a replica. It leaves once there is space again. */
     void addToFullCluster() {
         cluster.members().forEach(member -> member.disk.fillToReserve());
-        Eventually.holds(
-                () -> {
-                    String health = cluster.kvctl("health --all").text();
-                    for (String id : cluster.ids())
-                        assertTrue(health.contains(id + " " + MemberCondition.FULL.health), health);
-                });
+        Eventually.holds(() -> {
+            String health = cluster.kvctl("health --all").text();
+            for (String id : cluster.ids())
+                assertTrue(health.contains(id + " " + MemberCondition.FULL.health), health);
+        });
         OperatedMember added = cluster.provision(cluster.newId());
         cluster.change("member add --learner " + added.process().member());
         join(added);
-        Eventually.holds(
-                () ->
-                        assertTrue(
-                                cluster.client.placement().status().groups().stream()
-                                        .anyMatch(group -> group.replicas().contains(added.id)),
-                                "no replica has moved to the new node"));
+        Eventually.holds(() ->
+                assertTrue(
+                        cluster.client.placement().status().groups().stream()
+                                .anyMatch(group -> group.replicas().contains(added.id)),
+                        "no replica has moved to the new node"));
         cluster.members().forEach(member -> member.disk.free());
         load.awaitService();
         load.excuseCallsUnderWay();
@@ -166,11 +163,10 @@ final class Operator {
     private void join(OperatedMember added) {
         cluster.startJoining(added, cluster.site);
         added.process().awaitReady();
-        Eventually.holds(
-                () -> {
-                    JsonNode list = cluster.query("member list");
-                    assertEquals("settled", list.get("phase").asString(), list::toString);
-                });
+        Eventually.holds(() -> {
+            JsonNode list = cluster.query("member list");
+            assertEquals("settled", list.get("phase").asString(), list::toString);
+        });
         cluster.addMember(added);
     }
 
@@ -188,13 +184,10 @@ final class Operator {
         moved.start();
         moved.process().awaitReady();
         String address = moved.process().peerAddress();
-        Eventually.holds(
-                () -> {
-                    JsonNode list = cluster.query("member list");
-                    assertTrue(
-                            list.findValuesAsString("peer_address").contains(address),
-                            list::toString);
-                });
+        Eventually.holds(() -> {
+            JsonNode list = cluster.query("member list");
+            assertTrue(list.findValuesAsString("peer_address").contains(address), list::toString);
+        });
     }
 
     void rollingRestart() {
@@ -306,12 +299,8 @@ final class Operator {
     private void alterAll(List<KeyspaceKind> rings, Function<KeyspaceKind, String> options) {
         List<String> commands =
                 rings.stream()
-                        .map(
-                                ring ->
-                                        "keyspace alter "
-                                                + ring.keyspace()
-                                                + " "
-                                                + options.apply(ring))
+                        .map(ring ->
+                                "keyspace alter " + ring.keyspace() + " " + options.apply(ring))
                         .toList();
         commands.forEach(cluster::change);
         commands.forEach(command -> cluster.change(command + " --wait"));
@@ -459,18 +448,16 @@ final class Operator {
     /** An election under the small write quorum needs all voters but one. */
     private void assertNoOtherCanStop(OperatedMember victim) {
         String other = draw(othersThan(victim));
-        Eventually.holds(
-                () -> {
-                    ProgramResult ended = cluster.kvctl("member can-stop " + other).expect(1);
-                    assertTrue(
-                            ended.text()
-                                    .lines()
-                                    .anyMatch(
-                                            row ->
-                                                    row.contains(KeyspaceKind.PAXOS.keyspace())
-                                                            && row.contains(victim.id)),
-                            ended::toString);
-                });
+        Eventually.holds(() -> {
+            ProgramResult ended = cluster.kvctl("member can-stop " + other).expect(1);
+            assertTrue(
+                    ended.text()
+                            .lines()
+                            .anyMatch(row ->
+                                    row.contains(KeyspaceKind.PAXOS.keyspace())
+                                            && row.contains(victim.id)),
+                    ended::toString);
+        });
     }
 
     private List<String> othersThan(OperatedMember victim) {
@@ -513,17 +500,14 @@ final class Operator {
     }
 
     private String leader(KeyspaceKind kind) {
-        return Eventually.get(
-                () -> {
-                    String leader =
-                            kind.isPlaced()
-                                    ? cluster.placedGroups(kind).getFirst().leader()
-                                    : cluster.group(kind).leader();
-                    assertTrue(
-                            cluster.ids().contains(leader),
-                            () -> kind + " is led by '" + leader + "'");
-                    return leader;
-                });
+        return Eventually.get(() -> {
+            String leader =
+                    kind.isPlaced()
+                            ? cluster.placedGroups(kind).getFirst().leader()
+                            : cluster.group(kind).leader();
+            assertTrue(cluster.ids().contains(leader), () -> kind + " is led by '" + leader + "'");
+            return leader;
+        });
     }
 
     private <T> T draw(List<T> choices) {

@@ -64,14 +64,13 @@ record SiteOperator(BalancedCluster cluster, ClientLoad load) {
     /** Waits until the lag shows that the site has all writes up to now. */
     private void awaitReplication(String site) {
         long begun = System.nanoTime();
-        Eventually.holds(
-                () -> {
-                    Duration age = Duration.ofNanos(System.nanoTime() - begun);
-                    Standby.Site its = cluster.client.standby().status().site(site).orElseThrow();
-                    assertTrue(
-                            TwoSites.lag(its).filter(lag -> lag.compareTo(age) < 0).isPresent(),
-                            its::toString);
-                });
+        Eventually.holds(() -> {
+            Duration age = Duration.ofNanos(System.nanoTime() - begun);
+            Standby.Site its = cluster.client.standby().status().site(site).orElseThrow();
+            assertTrue(
+                    TwoSites.lag(its).filter(lag -> lag.compareTo(age) < 0).isPresent(),
+                    its::toString);
+        });
     }
 
     /** Unless it says that it tears transactions, the sum of the accounts must hold. */
@@ -94,14 +93,13 @@ record SiteOperator(BalancedCluster cluster, ClientLoad load) {
         standbys.forEach(standby -> cluster.startJoining(standby, site));
         standbys.forEach(standby -> standby.process().awaitReady());
         standbys.forEach(cluster::addMember);
-        Eventually.holds(
-                () -> {
-                    Standby.Status status = cluster.client.standby().status();
-                    assertEquals(
-                            Optional.of(STANDBYS),
-                            status.site(site).map(its -> its.members().size()),
-                            status::toString);
-                });
+        Eventually.holds(() -> {
+            Standby.Status status = cluster.client.standby().status();
+            assertEquals(
+                    Optional.of(STANDBYS),
+                    status.site(site).map(its -> its.members().size()),
+                    status::toString);
+        });
         return standbys;
     }
 

@@ -51,14 +51,13 @@ final class StepChecks implements AutoCloseable {
         cluster.users.check();
         if (OperatedMember.isThisBuild())
             Eventually.holds(() -> PlainClient.check(cluster.network.address()));
-        LoadThrottle.during(
-                () -> {
-                    Eventually.holds(this::placement);
-                    Eventually.holds(this::readyz);
-                    Eventually.holds(this::health);
-                    Eventually.holds(this::alerts);
-                    if (OperatedMember.isThisBuild()) Eventually.holds(this::doctor);
-                });
+        LoadThrottle.during(() -> {
+            Eventually.holds(this::placement);
+            Eventually.holds(this::readyz);
+            Eventually.holds(this::health);
+            Eventually.holds(this::alerts);
+            if (OperatedMember.isThisBuild()) Eventually.holds(this::doctor);
+        });
         if (OperatedMember.isThisBuild()) load.paused(() -> Eventually.holds(this::folders));
         load.paused(() -> cluster.network.withFirewallOpen(this::fromInside));
     }
@@ -182,12 +181,11 @@ final class StepChecks implements AutoCloseable {
                 faultyMember().isPresent() ? 1 : 0, ended.exitCode(), () -> "doctor: " + ended);
         JsonNode worst = BalancedCluster.json(ended.text()).path("findings").path(0);
         faultyMember()
-                .ifPresent(
-                        member ->
-                                assertEquals(
-                                        List.of(member.id),
-                                        BalancedCluster.texts(worst.get("members")),
-                                        ended::text));
+                .ifPresent(member ->
+                        assertEquals(
+                                List.of(member.id),
+                                BalancedCluster.texts(worst.get("members")),
+                                ended::text));
     }
 
     /** No member forwards to one that it refuses, so the cause needs the member's own address. */

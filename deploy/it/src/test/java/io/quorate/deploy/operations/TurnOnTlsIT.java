@@ -94,11 +94,10 @@ class TurnOnTlsIT {
     private void create(KeyspaceKind kind) {
         String[] words = ("keyspace create " + kind.keyspace() + " " + kind.options).split(" ");
         // A new cluster refuses groups until its leader has met all members.
-        Eventually.holds(
-                () -> {
-                    InProcessKvctl.kvctl(cluster.endpoints(), words);
-                    cluster.kvctl(0, "keyspace", "describe", kind.keyspace());
-                });
+        Eventually.holds(() -> {
+            InProcessKvctl.kvctl(cluster.endpoints(), words);
+            cluster.kvctl(0, "keyspace", "describe", kind.keyspace());
+        });
     }
 
     private KvClient.Builder newClient() {
@@ -131,13 +130,12 @@ class TurnOnTlsIT {
         Runnable reload =
                 () -> {
                     cluster.nodes().forEach(change);
-                    Eventually.holds(
-                            () ->
-                                    assertEquals(
-                                            expected,
-                                            cluster.nodes().stream()
-                                                    .map(node -> count(node, RELOADED))
-                                                    .toList()));
+                    Eventually.holds(() ->
+                            assertEquals(
+                                    expected,
+                                    cluster.nodes().stream()
+                                            .map(node -> count(node, RELOADED))
+                                            .toList()));
                 };
         step(load, List.of(), reload);
     }
@@ -153,16 +151,15 @@ class TurnOnTlsIT {
             Eventually.holds(() -> assertEquals(2, node.metric("quorate_peer_alive"), node::id));
         }
         load.awaitService();
-        logged.forEach(
-                (node, from) ->
-                        assertEquals(
-                                List.of(),
-                                DEATH.matcher(node.log().substring(from))
-                                        .results()
-                                        .map(death -> death.group(1))
-                                        .filter(dead -> !stopped.contains(dead))
-                                        .toList(),
-                                "dead in the log of " + node.id()));
+        logged.forEach((node, from) ->
+                assertEquals(
+                        List.of(),
+                        DEATH.matcher(node.log().substring(from))
+                                .results()
+                                .map(death -> death.group(1))
+                                .filter(dead -> !stopped.contains(dead))
+                                .toList(),
+                        "dead in the log of " + node.id()));
     }
 
     private static long count(KvdNode node, String words) {

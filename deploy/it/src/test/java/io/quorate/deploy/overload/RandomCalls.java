@@ -114,14 +114,13 @@ final class RandomCalls implements AutoCloseable {
         List<ManagedChannel> clients = connections.to(member);
         permits.acquireUninterruptibly(puts);
         made += puts;
-        connections.atOnce(
-                () -> {
-                    for (int i = 0; i < puts; i++) {
-                        CallSpec spec = LargeRequests.largestPut(random);
-                        var listener = new Listener(spec, 0);
-                        send(clients.get(i % clients.size()), listener, SURGE_DEADLINE_MS, 1);
-                    }
-                });
+        connections.atOnce(() -> {
+            for (int i = 0; i < puts; i++) {
+                CallSpec spec = LargeRequests.largestPut(random);
+                var listener = new Listener(spec, 0);
+                send(clients.get(i % clients.size()), listener, SURGE_DEADLINE_MS, 1);
+            }
+        });
     }
 
     /** Waits until no call is under way. */

@@ -170,14 +170,13 @@ final class RandomMessages {
     /** Takes note of what an answer says, by the names of its fields. */
     void remember(Message response) {
         response.getAllFields()
-                .forEach(
-                        (field, value) -> {
-                            if (field.isRepeated()) {
-                                for (Object each : (List<?>) value) remember(field, each);
-                            } else {
-                                remember(field, value);
-                            }
-                        });
+                .forEach((field, value) -> {
+                    if (field.isRepeated()) {
+                        for (Object each : (List<?>) value) remember(field, each);
+                    } else {
+                        remember(field, value);
+                    }
+                });
     }
 
     private void remember(FieldDescriptor field, Object value) {

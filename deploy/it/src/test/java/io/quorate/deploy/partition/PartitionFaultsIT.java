@@ -50,12 +50,10 @@ class PartitionFaultsIT {
             try (var workload = new PartitionWorkload(impatient, KEYSPACE, addresses, KEYS)) {
                 var clients =
                         IntStream.rangeClosed(1, CLIENTS)
-                                .mapToObj(
-                                        number ->
-                                                repeat(
-                                                        workload.newClient(
-                                                                number,
-                                                                new SplittableRandom(number))))
+                                .mapToObj(number ->
+                                        repeat(
+                                                workload.newClient(
+                                                        number, new SplittableRandom(number))))
                                 .toList();
                 try {
                     makeFaults(network, client, () -> awaitOperations(workload));
@@ -99,27 +97,24 @@ class PartitionFaultsIT {
         Placement.Group moved = partition(client, 2);
         String to =
                 ids.stream().filter(id -> !moved.replicas().contains(id)).findAny().orElseThrow();
-        Eventually.changesMembers(
-                () ->
-                        InProcessKvctl.kvctl(
-                                network.cluster().endpoints(),
-                                "group",
-                                "move",
-                                "--wait",
-                                Integer.toString(moved.number()),
-                                moved.leader(),
-                                to));
+        Eventually.changesMembers(() ->
+                InProcessKvctl.kvctl(
+                        network.cluster().endpoints(),
+                        "group",
+                        "move",
+                        "--wait",
+                        Integer.toString(moved.number()),
+                        moved.leader(),
+                        to));
         work.run();
     }
 
     /** A partition's group, once it has a leader and does not move. */
     private static Placement.Group partition(KvClient client, int index) {
-        return Eventually.get(
-                () -> {
-                    Placement.Group group = client.placement().status().groups().get(index);
-                    assertTrue(
-                            !group.leader().isEmpty() && group.move().isEmpty(), group::toString);
-                    return group;
-                });
+        return Eventually.get(() -> {
+            Placement.Group group = client.placement().status().groups().get(index);
+            assertTrue(!group.leader().isEmpty() && group.move().isEmpty(), group::toString);
+            return group;
+        });
     }
 }

@@ -100,11 +100,10 @@ class PartitionOutageIT {
 
     @Test
     void aListDoesNotTakeTheSizeOfASilentPartitionForKnown() {
-        Eventually.holds(
-                () -> {
-                    String listed = kvctl("keyspace list -o json").expect(0).text();
-                    assertTrue(listed.contains("\"size_unknown\":true,\"lost\":false"), listed);
-                });
+        Eventually.holds(() -> {
+            String listed = kvctl("keyspace list -o json").expect(0).text();
+            assertTrue(listed.contains("\"size_unknown\":true,\"lost\":false"), listed);
+        });
     }
 
     @Test
@@ -120,12 +119,11 @@ class PartitionOutageIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void anInterruptedDeletionEndsWithoutItsClient() {
-        Eventually.holds(
-                () -> {
-                    assertThrows(KvException.class, () -> impatient.keyspaces().delete("split"));
-                    var why = assertThrows(KvException.class, () -> client.get(utf8(near.get(0))));
-                    assertEquals(Reason.KEYSPACE_NOT_FOUND, why.reason());
-                });
+        Eventually.holds(() -> {
+            assertThrows(KvException.class, () -> impatient.keyspaces().delete("split"));
+            var why = assertThrows(KvException.class, () -> client.get(utf8(near.get(0))));
+            assertEquals(Reason.KEYSPACE_NOT_FOUND, why.reason());
+        });
         assertThrows(KvException.class, () -> impatient.range(ALL));
         assertFalse(kvctl("keyspace list").expect(0).text().contains("split"));
         ProgramResult early = kvctl(CREATE);

@@ -231,11 +231,10 @@ class PartitionsIT {
     void aDeletedKeyspaceLeavesNoGroupAndItsNameIsFree() {
         fill(create("gone", "--partitions 3"), "gone/");
         kvctl("keyspace delete gone");
-        Eventually.holds(
-                () ->
-                        assertTrue(
-                                client.placement().status().groups().stream()
-                                        .noneMatch(group -> group.keyspace().equals("gone"))));
+        Eventually.holds(() ->
+                assertTrue(
+                        client.placement().status().groups().stream()
+                                .noneMatch(group -> group.keyspace().equals("gone"))));
         KvClient again = create("gone", "--partitions 2 --copies 1");
         assertEquals(List.of(), keys(again, ALL));
         assertEquals(fill(again, "gone/"), keys(again, ALL));
@@ -282,11 +281,10 @@ class PartitionsIT {
                             .body()) {
                 assertEquals(
                         12,
-                        lines.flatMap(
-                                        line ->
-                                                Pattern.compile("modRevision|mod_revision")
-                                                        .matcher(line)
-                                                        .results())
+                        lines.flatMap(line ->
+                                        Pattern.compile("modRevision|mod_revision")
+                                                .matcher(line)
+                                                .results())
                                 .limit(12)
                                 .count());
             }

@@ -130,13 +130,11 @@ class ReleasedKvctlIT {
             for (Kind kind : KINDS) {
                 // Two runs in group 1 would compact each other's revisions.
                 runs.add(
-                        threads.submit(
-                                () ->
-                                        Stream.concat(
-                                                        run(cluster, third, "0.3.0", kind).stream(),
-                                                        run(cluster, fourth, "0.4.0", kind)
-                                                                .stream())
-                                                .toList()));
+                        threads.submit(() ->
+                                Stream.concat(
+                                                run(cluster, third, "0.3.0", kind).stream(),
+                                                run(cluster, fourth, "0.4.0", kind).stream())
+                                        .toList()));
             }
             List<String> faults = new ArrayList<>();
             for (Future<List<String>> run : runs) faults.addAll(run.get());

@@ -135,11 +135,10 @@ class KubeTenantsIT {
             create(tenant, List.of(tenant + "-last")).awaitEnd().expect(0);
             assertEquals(created.get(tenant).stream().sorted().toList(), list(tenant));
         }
-        watches.forEach(
-                (tenant, watch) ->
-                        assertEquals(
-                                created.get(tenant),
-                                watch.awaitEnd().expect(0).text().lines().skip(1).toList()));
+        watches.forEach((tenant, watch) ->
+                assertEquals(
+                        created.get(tenant),
+                        watch.awaitEnd().expect(0).text().lines().skip(1).toList()));
     }
 
     private void start(String tenant) throws IOException {
@@ -159,14 +158,12 @@ class KubeTenantsIT {
         int round = ++rounds;
         List<RunningProgram> creations =
                 tenants.stream()
-                        .map(
-                                tenant ->
-                                        create(
-                                                tenant,
-                                                IntStream.range(0, OBJECTS)
-                                                        .mapToObj(
-                                                                i -> tenant + "-" + round + "-" + i)
-                                                        .toList()))
+                        .map(tenant ->
+                                create(
+                                        tenant,
+                                        IntStream.range(0, OBJECTS)
+                                                .mapToObj(i -> tenant + "-" + round + "-" + i)
+                                                .toList()))
                         .toList();
         Polling.await("an object is there", () -> !creations.getLast().printed().isEmpty());
         step.run();
@@ -174,16 +171,15 @@ class KubeTenantsIT {
     }
 
     private static Placement.Group led(KvClient root, String tenant) {
-        return Eventually.get(
-                () -> {
-                    Placement.Group group =
-                            root.placement().status().groups().stream()
-                                    .filter(its -> its.keyspace().equals(tenant))
-                                    .findAny()
-                                    .orElseThrow();
-                    assertFalse(group.leader().isEmpty() || group.move().isPresent());
-                    return group;
-                });
+        return Eventually.get(() -> {
+            Placement.Group group =
+                    root.placement().status().groups().stream()
+                            .filter(its -> its.keyspace().equals(tenant))
+                            .findAny()
+                            .orElseThrow();
+            assertFalse(group.leader().isEmpty() || group.move().isPresent());
+            return group;
+        });
     }
 
     private void killLeader(KvClient root, String tenant) {

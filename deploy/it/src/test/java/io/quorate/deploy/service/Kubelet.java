@@ -38,18 +38,21 @@ final class Kubelet implements AutoCloseable {
     private static final String READY =
             """
             {"phase": "Running", "conditions": [{"type": "Ready", "status": "True",
-              "lastTransitionTime": "2026-01-01T00:00:00Z"}]}""";
+              "lastTransitionTime": "2026-01-01T00:00:00Z"}]}\
+            """;
 
     private static final String STOP_HOOK = "/spec/containers/0/lifecycle/preStop/exec/command";
 
     private static final String NOT_READY =
             """
-            {"phase": "Pending", "conditions": [{"type": "Ready", "status": "False"}]}""";
+            {"phase": "Pending", "conditions": [{"type": "Ready", "status": "False"}]}\
+            """;
 
     private static final String ENDED =
             """
             {"phase": "%s", "containerStatuses": [
-              {"name": "%s", "state": {"terminated": {"exitCode": %d}}}]}""";
+              {"name": "%s", "state": {"terminated": {"exitCode": %d}}}]}\
+            """;
 
     /** As the cluster's DNS, it finds a headless Service only if that selects a pod. */
     private static final String GETENT =

@@ -162,11 +162,10 @@ class KubernetesIT {
         List<String> chosen =
                 found(render(KubernetesChartIT.EVERYTHING + "," + value), "securityContext")
                         .filter(its -> its.has("runAsNonRoot"))
-                        .map(
-                                its ->
-                                        Stream.of("runAsUser", "runAsGroup", "fsGroup")
-                                                .map(field -> its.path(field).asString("-"))
-                                                .collect(Collectors.joining(" ")))
+                        .map(its ->
+                                Stream.of("runAsUser", "runAsGroup", "fsGroup")
+                                        .map(field -> its.path(field).asString("-"))
+                                        .collect(Collectors.joining(" ")))
                         .toList();
         assertEquals(Collections.nCopies(5, ids), chosen);
     }

@@ -65,13 +65,8 @@ class GroupUpgradeIT {
             cluster.startAll();
             awaitVersion(cluster, client, itsVersion);
             try {
-                CREATED.forEach(
-                        (name, options) ->
-                                create(
-                                        cluster,
-                                        name.equals("prefs") ? batching : client,
-                                        name,
-                                        options));
+                CREATED.forEach((name, options) ->
+                        create(cluster, name.equals("prefs") ? batching : client, name, options));
                 if (itsVersion >= ClusterVersion.WITH_PLACEMENT) {
                     create(cluster, client, "placed", "--group new --copies 3");
                     create(cluster, client, "people", "--partitions 2");

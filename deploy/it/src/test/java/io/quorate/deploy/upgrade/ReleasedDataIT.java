@@ -165,17 +165,13 @@ class ReleasedDataIT {
         for (String name : groups)
             Eventually.holds(() -> cluster.kvctl(0, "group", "set-copies", name, "1"));
         try (var client = LongTimeoutClient.of(cluster.endpoints())) {
-            Eventually.holds(
-                    () ->
-                            assertEquals(
-                                    Collections.nCopies(groups.size(), 1),
-                                    client.placement().status().groups().stream()
-                                            .map(
-                                                    group ->
-                                                            group.move().isPresent()
-                                                                    ? 0
-                                                                    : group.replicas().size())
-                                            .toList()));
+            Eventually.holds(() ->
+                    assertEquals(
+                            Collections.nCopies(groups.size(), 1),
+                            client.placement().status().groups().stream()
+                                    .map(group ->
+                                            group.move().isPresent() ? 0 : group.replicas().size())
+                                    .toList()));
             String holder = client.placement().status().groups().getLast().replicas().getFirst();
             KvdNode other = cluster.node(holder.equals("n1") ? "n2" : "n1");
             for (String name : groups.subList(1, groups.size()))

@@ -52,10 +52,9 @@ class ShopLibrariesTests {
         Object encryptor = context.getBean(Class.forName("org.jasypt.encryption.StringEncryptor"));
         var changes = new Semaphore(0);
         context.addApplicationListener(
-                ApplicationListener.forPayload(
-                        (Object event) -> {
-                            if (event instanceof QuoratePropertiesChangedEvent) changes.release();
-                        }));
+                ApplicationListener.forPayload((Object event) -> {
+                    if (event instanceof QuoratePropertiesChangedEvent) changes.release();
+                }));
         for (String secret : new String[] {"first", "second"}) {
             String encrypted = ReflectionTestUtils.invokeMethod(encryptor, "encrypt", secret);
             String value = "ENC(" + encrypted + ")";

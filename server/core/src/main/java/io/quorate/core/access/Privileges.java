@@ -71,21 +71,12 @@ public final class Privileges {
      */
     public boolean ownsAny(IntPredicate keyspaces) {
         return user.hasHome()
-                && hasGrant(
-                        grant ->
-                                grant.right() == Right.WRITE
-                                        && grant.keyspace() != Grant.ALL_KEYSPACES
-                                        && keyspaces.test(grant.keyspace())
-                                        && covers(
-                                                Right.READ,
-                                                grant.keyspace(),
-                                                Bytes.EMPTY,
-                                                Bytes.EMPTY)
-                                        && covers(
-                                                Right.WRITE,
-                                                grant.keyspace(),
-                                                Bytes.EMPTY,
-                                                Bytes.EMPTY));
+                && hasGrant(grant ->
+                        grant.right() == Right.WRITE
+                                && grant.keyspace() != Grant.ALL_KEYSPACES
+                                && keyspaces.test(grant.keyspace())
+                                && covers(Right.READ, grant.keyspace(), Bytes.EMPTY, Bytes.EMPTY)
+                                && covers(Right.WRITE, grant.keyspace(), Bytes.EMPTY, Bytes.EMPTY));
     }
 
     public boolean hasAnyRight() {

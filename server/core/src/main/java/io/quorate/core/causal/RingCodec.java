@@ -72,11 +72,10 @@ public final class RingCodec {
     }
 
     public static Optional<Ring.Target> target(RowReader from) {
-        return from.optional(
-                () ->
-                        new Ring.Target(
-                                settings(from.intVarint(), from),
-                                from.list(RingSettings.COPIES_MAX, from::node)));
+        return from.optional(() ->
+                new Ring.Target(
+                        settings(from.intVarint(), from),
+                        from.list(RingSettings.COPIES_MAX, from::node)));
     }
 
     private static Ring.Seat seat(RowReader from) {

@@ -226,10 +226,8 @@ public final class Limits {
             case Command.Put put -> put.lease() > LEASE_ID_MAX;
             case Command.Txn txn ->
                     Stream.concat(txn.success().stream(), txn.failure().stream())
-                            .anyMatch(
-                                    its ->
-                                            its instanceof Command nested
-                                                    && putsOnHighLease(nested));
+                            .anyMatch(its ->
+                                    its instanceof Command nested && putsOnHighLease(nested));
             case Command _ -> false;
         };
     }

@@ -51,10 +51,9 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                     new KeyspaceLocation(
                             group,
                             keyspace,
-                            placed.map(
-                                            old ->
-                                                    Route.InGroup.placedOn(
-                                                            engine, old.copies(), nodes, List.of()))
+                            placed.map(old ->
+                                            Route.InGroup.placedOn(
+                                                    engine, old.copies(), nodes, List.of()))
                                     .orElse(new Route.InGroup(engine, Members.NONE))
                                     .withLoad(load)
                                     .withPartition(partition)

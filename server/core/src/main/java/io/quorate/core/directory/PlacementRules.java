@@ -130,14 +130,8 @@ public final class PlacementRules {
         return switch (change) {
             case BeginMove begin ->
                     ofPlaced(directory, begin.group(), set -> whyNot(begin, set))
-                            .or(
-                                    () ->
-                                            begin.to()
-                                                    .flatMap(
-                                                            to ->
-                                                                    whyNoTarget(
-                                                                            to, directory,
-                                                                            cluster)));
+                            .or(() ->
+                                    begin.to().flatMap(to -> whyNoTarget(to, directory, cluster)));
             case CancelMove(GroupId group, long move) ->
                     ofPlaced(
                             directory,
@@ -219,11 +213,10 @@ public final class PlacementRules {
     private static Optional<String> whyNot(Switchover switchover, ReplicaSet set) {
         return whyNoVotes(set, switchover.after(), switchover.voters())
                 .or(() -> when(set.move().isPresent(), "the group has an open move"))
-                .or(
-                        () ->
-                                when(
-                                        !set.areEnoughVoters(switchover.voters()),
-                                        "too few replicas would vote"));
+                .or(() ->
+                        when(
+                                !set.areEnoughVoters(switchover.voters()),
+                                "too few replicas would vote"));
     }
 
     private static Optional<String> whyNoVotes(ReplicaSet set, long after, Set<NodeId> voters) {
@@ -253,10 +246,8 @@ public final class PlacementRules {
                         .find(recreate.group())
                         .filter(its -> !its.isDeleting())
                         .flatMap(KeyspaceLocation::placed)
-                        .filter(
-                                set ->
-                                        set.moves() == recreate.after()
-                                                && set.hasNoReplicaIn(cluster))
+                        .filter(set ->
+                                set.moves() == recreate.after() && set.hasNoReplicaIn(cluster))
                         .isPresent();
         if (!isLost) return Optional.of("the group is not lost");
         return Stream.concat(recreate.voters().stream(), recreate.learners().stream())
@@ -297,11 +288,10 @@ public final class PlacementRules {
         boolean hasMembers = !cluster.isChanging() && cluster.ids().equals(set.members());
         return whyNoGroup(directory, set.group())
                 .or(() -> whyInvalidCopies(set.copies(), cluster))
-                .or(
-                        () ->
-                                when(
-                                        directory.replicasOf(set.group()).isEmpty() && !hasMembers,
-                                        "the cluster's members are changing"));
+                .or(() ->
+                        when(
+                                directory.replicasOf(set.group()).isEmpty() && !hasMembers,
+                                "the cluster's members are changing"));
     }
 
     public static Optional<String> whyInvalidCopies(int copies, Members cluster) {

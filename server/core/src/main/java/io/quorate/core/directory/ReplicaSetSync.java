@@ -86,11 +86,8 @@ public final class ReplicaSetSync {
         List<MembershipChange> steps = new ArrayList<>();
         if (!strays.isEmpty()) steps.add(new MembershipChange.Remove(strays));
         steps.add(votes(group, set, isBehind));
-        move.flatMap(
-                        its ->
-                                its.isCancelled()
-                                        ? undo(its, group)
-                                        : advance(its, set, group, hasData))
+        move.flatMap(its ->
+                        its.isCancelled() ? undo(its, group) : advance(its, set, group, hasData))
                 .ifPresent(steps::add);
         steps.removeIf(step -> step.from(group) instanceof MembershipChange.Result.Invalid);
         return steps;
@@ -115,11 +112,9 @@ public final class ReplicaSetSync {
         if (group.find(added).isPresent())
             return move.old()
                     .filter(old -> group.target().ids().contains(added) && hasData.test(added))
-                    .filter(
-                            old ->
-                                    group.hasVote(added)
-                                            || !(group.hasVote(old)
-                                                    || group.nextVoters().contains(old)))
+                    .filter(old ->
+                            group.hasVote(added)
+                                    || !(group.hasVote(old) || group.nextVoters().contains(old)))
                     .map(ReplicaSetSync::removal);
         if (set.isLearner(added)
                 || move.old().filter(group.target().learners()::containsKey).isPresent())

@@ -199,10 +199,8 @@ public record Members(
 
     /** Whether a member counts toward a quorum now. */
     public boolean hasVote(NodeId id) {
-        return find(id).filter(
-                        it ->
-                                it.now() == Suffrage.VOTER
-                                        || (isJoint() && it.next() == Suffrage.VOTER))
+        return find(id).filter(it ->
+                        it.now() == Suffrage.VOTER || (isJoint() && it.next() == Suffrage.VOTER))
                 .isPresent();
     }
 

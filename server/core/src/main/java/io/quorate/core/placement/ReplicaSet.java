@@ -91,11 +91,10 @@ public record ReplicaSet(
      */
     public boolean isLearner(NodeId replica) {
         return move.filter(running -> running.added().equals(Optional.of(replica)))
-                .map(
-                        running ->
-                                running.old()
-                                        .map(learners::contains)
-                                        .orElse(running.reason() == ReplicaMove.Reason.STANDBY))
+                .map(running ->
+                        running.old()
+                                .map(learners::contains)
+                                .orElse(running.reason() == ReplicaMove.Reason.STANDBY))
                 .orElse(learners.contains(replica));
     }
 

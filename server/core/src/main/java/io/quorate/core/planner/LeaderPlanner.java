@@ -46,11 +46,10 @@ public final class LeaderPlanner {
             NodeId from = cluster.groups().get(group).leader();
             Optional<NodeId> to =
                     NodeId.nodesOf(sets.get(group).voters()).stream()
-                            .filter(
-                                    node ->
-                                            cluster.isUp(node)
-                                                    && !cluster.isDraining(node)
-                                                    && !cluster.nodes().get(node).disk().isFull())
+                            .filter(node ->
+                                    cluster.isUp(node)
+                                            && !cluster.isDraining(node)
+                                            && !cluster.nodes().get(node).disk().isFull())
                             .min(Comparator.comparingInt(count))
                             .filter(node -> count.applyAsInt(node) + 2 <= count.applyAsInt(from));
             if (to.isEmpty()) continue;

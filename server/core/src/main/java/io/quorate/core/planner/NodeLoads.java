@@ -60,17 +60,15 @@ public final class NodeLoads {
         SortedMap<GroupId, ReplicaSet> sets = cluster.directory().replicaSets();
         rings = cluster.directory().rings();
         commonStores = 1 + cluster.directory().locations().size() - sets.size();
-        sets.forEach(
-                (group, set) -> {
-                    reserve(NodeId.nodesOf(set.replicas()));
-                    set.move()
-                            .ifPresent(
-                                    move ->
-                                            add(
-                                                    group,
-                                                    move.old().map(NodeId::node),
-                                                    move.added().map(NodeId::node)));
-                });
+        sets.forEach((group, set) -> {
+            reserve(NodeId.nodesOf(set.replicas()));
+            set.move()
+                    .ifPresent(move ->
+                            add(
+                                    group,
+                                    move.old().map(NodeId::node),
+                                    move.added().map(NodeId::node)));
+        });
         rings.forEach(this::addRing);
         for (NodeState node : cluster.nodes().values())
             of(node.id()).whyNoTarget = whyNoTarget(node);
@@ -123,13 +121,12 @@ public final class NodeLoads {
         }
         to.ifPresent(node -> of(node).replicas++);
         from.map(this::of)
-                .ifPresent(
-                        load -> {
-                            load.replicas--;
-                            load.leaving++;
-                            load.moves++;
-                            load.leavingBytes += cluster.bytes(group);
-                        });
+                .ifPresent(load -> {
+                    load.replicas--;
+                    load.leaving++;
+                    load.moves++;
+                    load.leavingBytes += cluster.bytes(group);
+                });
     }
 
     int replicas(NodeId node) {

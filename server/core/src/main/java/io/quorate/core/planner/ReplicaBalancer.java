@@ -114,19 +114,17 @@ final class ReplicaBalancer {
     private List<WantedMove> offersTo(NodeId to, Set<NodeId> promised) {
         List<WantedMove> offers = new ArrayList<>();
         int least = loads.replicas(to) + 2;
-        movable.forEach(
-                (group, replicas) -> {
-                    List<NodeId> nodes = replicas.nodes();
-                    for (NodeId from : nodes) {
-                        if (loads.replicas(from) < least
-                                || promised.contains(from)
-                                || nodes.contains(to)) continue;
-                        if (cluster.domains(ClusterState.without(nodes, from), to)
-                                        .covers(cluster.domains(nodes))
-                                && loads.whyNot(to, cluster.bytes(group)).isEmpty())
-                            offers.add(new WantedMove(replicas, Reason.BALANCE, Optional.of(from)));
-                    }
-                });
+        movable.forEach((group, replicas) -> {
+            List<NodeId> nodes = replicas.nodes();
+            for (NodeId from : nodes) {
+                if (loads.replicas(from) < least || promised.contains(from) || nodes.contains(to))
+                    continue;
+                if (cluster.domains(ClusterState.without(nodes, from), to)
+                                .covers(cluster.domains(nodes))
+                        && loads.whyNot(to, cluster.bytes(group)).isEmpty())
+                    offers.add(new WantedMove(replicas, Reason.BALANCE, Optional.of(from)));
+            }
+        });
         return offers;
     }
 
@@ -139,16 +137,14 @@ final class ReplicaBalancer {
         int most = offers.stream().mapToInt(ofSource).max().orElse(0);
         Optional<WantedMove> best =
                 offers.stream()
-                        .filter(
-                                offer ->
-                                        ofSource.applyAsInt(offer) == most
-                                                && !loads.isBusy(offer.from().orElseThrow()))
+                        .filter(offer ->
+                                ofSource.applyAsInt(offer) == most
+                                        && !loads.isBusy(offer.from().orElseThrow()))
                         .min(Comparator.comparingLong(offer -> cluster.bytes(offer.group())));
-        best.ifPresent(
-                offer -> {
-                    plan.begin(offer, Optional.of(to));
-                    movable.remove(offer.group());
-                });
+        best.ifPresent(offer -> {
+            plan.begin(offer, Optional.of(to));
+            movable.remove(offer.group());
+        });
         return best.isPresent();
     }
 }

@@ -108,11 +108,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
         return holders.stream()
                 .filter(node -> plan.cluster.nodes().containsKey(node) && !plan.cluster.isUp(node))
                 .findFirst()
-                .map(
-                        node ->
-                                "its replica on "
-                                        + node
-                                        + " is down: start that member, or remove it");
+                .map(node ->
+                        "its replica on " + node + " is down: start that member, or remove it");
     }
 
     private Optional<String> whyNoMove() {

@@ -87,15 +87,13 @@ final class SitePlan {
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =
                     fitting.stream()
-                            .filter(
-                                    node ->
-                                            cluster.domains(staying, node).equals(best)
-                                                    && !loads.isBusy(node))
-                            .filter(
-                                    node ->
-                                            isRepair
-                                                    || loads.replicas(node)
-                                                            == loads.replicas(fitting.getFirst()))
+                            .filter(node ->
+                                    cluster.domains(staying, node).equals(best)
+                                            && !loads.isBusy(node))
+                            .filter(node ->
+                                    isRepair
+                                            || loads.replicas(node)
+                                                    == loads.replicas(fitting.getFirst()))
                             .findFirst();
             if (free.isPresent() && (isRepair || move.from().filter(loads::isBusy).isEmpty()))
                 begin(move, free);

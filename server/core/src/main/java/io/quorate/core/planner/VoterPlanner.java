@@ -34,11 +34,9 @@ public final class VoterPlanner {
         boolean replacesDead = settings.voters() > 0 && !cluster.hasOutage();
         Optional<NodeId> leaving =
                 voters.stream()
-                        .filter(
-                                voter ->
-                                        cluster.isDraining(voter)
-                                                || (replacesDead
-                                                        && all.health(voter) == Health.DEAD))
+                        .filter(voter ->
+                                cluster.isDraining(voter)
+                                        || (replacesDead && all.health(voter) == Health.DEAD))
                         .max(Comparator.comparing(all::health));
         if (settings.voters() > 0 && voters.size() > settings.voters()) {
             voters.remove(Collections.max(voters.reversed(), all.byRemovalOrder(voters)));
@@ -56,11 +54,9 @@ public final class VoterPlanner {
     private static Optional<NodeId> bestLearner(ClusterState cluster, SortedSet<NodeId> voters) {
         return cluster.members().target().learners().keySet().stream()
                 .filter(node -> cluster.isUp(node) && !cluster.nodes().get(node).disk().isFull())
-                .filter(
-                        node ->
-                                PlacementRules.whyNoTarget(
-                                                node, cluster.directory(), cluster.members())
-                                        .isEmpty())
+                .filter(node ->
+                        PlacementRules.whyNoTarget(node, cluster.directory(), cluster.members())
+                                .isEmpty())
                 .max(Comparator.comparing(node -> cluster.domains(voters, node)));
     }
 }

@@ -127,11 +127,10 @@ public final class OverlayStore implements Store {
         public void deleteRange(ColumnFamily family, Bytes from, Bytes to) {
             if (from.compareTo(to) >= 0) return;
             var range = new Range(Bytes.wrap(from.toArray()), Bytes.wrap(to.toArray()));
-            steps.add(
-                    families -> {
-                        families.get(family).rows.subMap(range.from, range.to).clear();
-                        families.get(family).deleted.add(range);
-                    });
+            steps.add(families -> {
+                families.get(family).rows.subMap(range.from, range.to).clear();
+                families.get(family).deleted.add(range);
+            });
         }
 
         @Override

@@ -147,10 +147,9 @@ final class AccountEditorTest {
         assertEquals(
                 List.of(Right.BACKUP, Right.ROOT),
                 Stream.of(Right.values())
-                        .filter(
-                                right ->
-                                        first.authorize(Caller.ANONYMOUS, user -> user.has(right))
-                                                != Access.ALLOWED)
+                        .filter(right ->
+                                first.authorize(Caller.ANONYMOUS, user -> user.has(right))
+                                        != Access.ALLOWED)
                         .toList());
     }
 

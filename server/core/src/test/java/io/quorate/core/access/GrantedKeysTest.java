@@ -26,13 +26,12 @@ class GrantedKeysTest {
         for (int seed = 0; seed < 300; seed++) {
             var random = new SplittableRandom(seed);
             List<Grant> grants =
-                    Stream.generate(
-                                    () ->
-                                            new Grant(
-                                                    random.nextBoolean() ? Right.READ : Right.WRITE,
-                                                    random.nextInt(3),
-                                                    key(random.nextInt(KEYS)),
-                                                    key(random.nextInt(KEYS))))
+                    Stream.generate(() ->
+                                    new Grant(
+                                            random.nextBoolean() ? Right.READ : Right.WRITE,
+                                            random.nextInt(3),
+                                            key(random.nextInt(KEYS)),
+                                            key(random.nextInt(KEYS))))
                             .limit(random.nextInt(12))
                             .toList();
             var index = new GrantedKeys(Right.READ, 1, List.of(grants));

@@ -137,18 +137,15 @@ final class PrivilegesTest {
                 for (String end : BOUNDS) {
                     boolean expected =
                             KEYS.stream()
-                                    .filter(
-                                            key ->
-                                                    key.equals(start)
-                                                            || contains(
-                                                                    Bytes.utf8(start),
-                                                                    Bytes.utf8(end),
-                                                                    key))
-                                    .allMatch(
-                                            key ->
-                                                    grants.stream()
-                                                            .anyMatch(
-                                                                    grant -> letsRead(grant, key)));
+                                    .filter(key ->
+                                            key.equals(start)
+                                                    || contains(
+                                                            Bytes.utf8(start),
+                                                            Bytes.utf8(end),
+                                                            key))
+                                    .allMatch(key ->
+                                            grants.stream()
+                                                    .anyMatch(grant -> letsRead(grant, key)));
                     assertEquals(
                             expected,
                             accounts.authorize(ANN, reads(start, end)) == Access.ALLOWED,

@@ -89,19 +89,15 @@ class ValueTypesTest {
                                 Row.of(value(DOT, 1), runs(RowCodec.RUNS_MAX + 1)),
                                 Row.of(value(DOT, RowMerger.ROW_BYTES_MAX), DotSet.NONE),
                                 new Row(many, DotSet.of(many.getLast().dot()).gapless()))
-                        .map(
-                                row ->
-                                        RowMerger.fits(
-                                                Ring.create(
-                                                        new RingSettings(
-                                                                1,
-                                                                1,
-                                                                1,
-                                                                RingSettings.Conflict.SIBLINGS),
-                                                        Bytes.wrap(new byte[Ring.SECRET_BYTES]),
-                                                        List.of(new NodeId("n1")),
-                                                        Zones.NONE),
-                                                row))
+                        .map(row ->
+                                RowMerger.fits(
+                                        Ring.create(
+                                                new RingSettings(
+                                                        1, 1, 1, RingSettings.Conflict.SIBLINGS),
+                                                Bytes.wrap(new byte[Ring.SECRET_BYTES]),
+                                                List.of(new NodeId("n1")),
+                                                Zones.NONE),
+                                        row))
                         .toList());
     }
 

@@ -72,19 +72,14 @@ class MembershipWalkTest {
     /** Asks whoever leads for these voters, again if the leader went before it was heard. */
     private void change(String... voters) {
         var wanted = new TreeSet<>(List.of(voters));
-        goOnUntil(
-                () -> {
-                    if (leaders().anyMatch(leader -> isSettled(status(leader), wanted)))
-                        return true;
-                    String asked = String.join(" ", voters);
-                    leaders()
-                            .findFirst()
-                            .ifPresent(
-                                    leader ->
-                                            cluster.perform(
-                                                    "quiet members " + leader + " " + asked));
-                    return false;
-                });
+        goOnUntil(() -> {
+            if (leaders().anyMatch(leader -> isSettled(status(leader), wanted))) return true;
+            String asked = String.join(" ", voters);
+            leaders()
+                    .findFirst()
+                    .ifPresent(leader -> cluster.perform("quiet members " + leader + " " + asked));
+            return false;
+        });
         int before = proposed;
         goOnUntil(() -> done.contains("c" + (before + 1)) || proposed > before + 20);
         assertTrue(proposed <= before + 20, () -> "no progress: " + cluster.perform("status"));

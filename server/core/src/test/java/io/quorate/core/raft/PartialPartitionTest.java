@@ -54,11 +54,10 @@ class PartialPartitionTest {
         }
 
         private void send(NodeId from, NodeId to, RaftMessage message) {
-            flying.add(
-                    () -> {
-                        if (broken.contains(link(from, to))) return;
-                        servers.get(to).turn(nowNanos, new Input.Received(from, message));
-                    });
+            flying.add(() -> {
+                if (broken.contains(link(from, to))) return;
+                servers.get(to).turn(nowNanos, new Input.Received(from, message));
+            });
         }
 
         /** Both ends see the connection close, or find out by silence. */

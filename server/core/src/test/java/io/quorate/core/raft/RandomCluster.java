@@ -258,10 +258,8 @@ final class RandomCluster {
         server.crash(random.nextLong(server.applied.size() + 1));
         if (hole > 0 && mayLose(server) && random.nextDouble() < hole) server.loseRecords();
         properties.crashed(server);
-        schedule.removeIf(
-                scheduled ->
-                        scheduled.action() instanceof Action.Tick(NodeId node)
-                                && node.equals(server.id));
+        schedule.removeIf(scheduled ->
+                scheduled.action() instanceof Action.Tick(NodeId node) && node.equals(server.id));
         after(MILLISECOND * (1 + random.nextInt(2_000)), new Action.Starts(server.id));
     }
 
@@ -372,10 +370,8 @@ final class RandomCluster {
         if (members.isChanging()) return false;
         return servers.values().stream()
                 .filter(server -> members.ids().contains(server.id))
-                .allMatch(
-                        server ->
-                                server.applied.stream()
-                                        .anyMatch(entry -> entry.payload().equals(command)));
+                .allMatch(server ->
+                        server.applied.stream().anyMatch(entry -> entry.payload().equals(command)));
     }
 
     /** As whoever has committed most sees it. */

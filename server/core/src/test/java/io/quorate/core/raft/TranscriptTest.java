@@ -28,10 +28,9 @@ class TranscriptTest {
     @TestFactory
     Stream<DynamicTest> everyTranscriptHappensAsWritten() throws IOException {
         return transcripts().stream()
-                .map(
-                        file ->
-                                DynamicTest.dynamicTest(
-                                        file.getFileName().toString(), () -> happens(file)));
+                .map(file ->
+                        DynamicTest.dynamicTest(
+                                file.getFileName().toString(), () -> happens(file)));
     }
 
     @Test

@@ -43,21 +43,19 @@ class BatchCostTest {
 
     @Test
     void endsABatchThatReturnsMuch() {
-        reachesTheSameStateInSmallBatches(
-                i -> {
-                    var read = new Query(new Keys.One(1, key(i)), 1, Query.Content.VALUES);
-                    return new Command.Txn(List.of(), List.of(read), List.of());
-                });
+        reachesTheSameStateInSmallBatches(i -> {
+            var read = new Query(new Keys.One(1, key(i)), 1, Query.Content.VALUES);
+            return new Command.Txn(List.of(), List.of(read), List.of());
+        });
     }
 
     @Test
     void endsABatchThatComparesMuch() {
-        reachesTheSameStateInSmallBatches(
-                i -> {
-                    var isSame = new Compare.Test.Value(Compare.Relation.EQUAL, VALUE.slice(0, 9));
-                    var compare = new Compare(new Keys.One(1, key(i)), isSame);
-                    return new Command.Txn(List.of(compare), List.of(), List.of());
-                });
+        reachesTheSameStateInSmallBatches(i -> {
+            var isSame = new Compare.Test.Value(Compare.Relation.EQUAL, VALUE.slice(0, 9));
+            var compare = new Compare(new Keys.One(1, key(i)), isSame);
+            return new Command.Txn(List.of(compare), List.of(), List.of());
+        });
     }
 
     private void reachesTheSameStateInSmallBatches(IntFunction<Command> command) {

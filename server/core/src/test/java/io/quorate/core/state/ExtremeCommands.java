@@ -99,14 +99,13 @@ final class ExtremeCommands {
 
     private List<Compare> compares() {
         return IntStream.range(0, random.nextInt(3))
-                .mapToObj(
-                        _ ->
-                                new Compare(
-                                        keys(),
-                                        new Compare.Test.Number(
-                                                pick(Compare.Field.values()),
-                                                pick(Compare.Relation.values()),
-                                                number())))
+                .mapToObj(_ ->
+                        new Compare(
+                                keys(),
+                                new Compare.Test.Number(
+                                        pick(Compare.Field.values()),
+                                        pick(Compare.Relation.values()),
+                                        number())))
                 .toList();
     }
 

@@ -206,14 +206,9 @@ class HistoryLimitTest {
         load(10, new LoadStep.Begin());
         List<LoadStep.Event> events =
                 LongStream.range(11, 30)
-                        .mapToObj(
-                                at ->
-                                        new LoadStep.Event(
-                                                at,
-                                                0,
-                                                Bytes.utf8("k"),
-                                                Optional.of(Bytes.utf8(VALUE)),
-                                                0))
+                        .mapToObj(at ->
+                                new LoadStep.Event(
+                                        at, 0, Bytes.utf8("k"), Optional.of(Bytes.utf8(VALUE)), 0))
                         .toList();
         assertEquals(new Outcome.Loaded(11), load(10, new LoadStep.Events(events)));
         assertEquals(FULL, load(10, new LoadStep.Events(events.subList(11, 12))));

@@ -175,11 +175,9 @@ class KeyValueMachineTest {
     private static List<String> keys(KeyValueView view, String start, String end, long at) {
         try (RangeCursor cursor = view.rangeAt(1, bytes(start), bytes(end), at, Selection.ALL)) {
             return cursor.next(100, 1 << 20).versions().stream()
-                    .map(
-                            found ->
-                                    new String(
-                                            found.key().toArray(),
-                                            java.nio.charset.StandardCharsets.UTF_8))
+                    .map(found ->
+                            new String(
+                                    found.key().toArray(), java.nio.charset.StandardCharsets.UTF_8))
                     .toList();
         }
     }

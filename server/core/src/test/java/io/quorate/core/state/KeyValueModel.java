@@ -262,13 +262,12 @@ public final class KeyValueModel {
     private static List<KeyVersion> range(
             SortedMap<Place, Version> state, int keyspace, Bytes start, Bytes endOrEmpty) {
         List<KeyVersion> found = new ArrayList<>();
-        state.forEach(
-                (place, version) -> {
-                    if (place.keyspace() != keyspace) return;
-                    if (place.key().compareTo(start) < 0) return;
-                    if (!endOrEmpty.isEmpty() && place.key().compareTo(endOrEmpty) >= 0) return;
-                    found.add(new KeyVersion(place.key(), version));
-                });
+        state.forEach((place, version) -> {
+            if (place.keyspace() != keyspace) return;
+            if (place.key().compareTo(start) < 0) return;
+            if (!endOrEmpty.isEmpty() && place.key().compareTo(endOrEmpty) >= 0) return;
+            found.add(new KeyVersion(place.key(), version));
+        });
         return found;
     }
 }

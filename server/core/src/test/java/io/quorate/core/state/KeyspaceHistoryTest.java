@@ -222,11 +222,10 @@ class KeyspaceHistoryTest {
                 change instanceof Command.Txn txn ? txn.success() : List.of((Operation) change);
         Map<Integer, TreeMap<Bytes, Bytes>> before = new LinkedHashMap<>();
         Map<Integer, Usage> held = new LinkedHashMap<>();
-        spaces.forEach(
-                (id, space) -> {
-                    before.put(id, new TreeMap<>(space.keys));
-                    held.put(id, space.usage());
-                });
+        spaces.forEach((id, space) -> {
+            before.put(id, new TreeMap<>(space.keys));
+            held.put(id, space.usage());
+        });
         boolean isDone = true;
         boolean isChange = false;
         for (Operation step : steps) {
@@ -251,11 +250,10 @@ class KeyspaceHistoryTest {
             isDone &= !each.getValue().limits.isExceeded(was, each.getValue().usage());
         }
         if (!isDone) {
-            before.forEach(
-                    (id, keys) -> {
-                        spaces.get(id).keys.clear();
-                        spaces.get(id).keys.putAll(keys);
-                    });
+            before.forEach((id, keys) -> {
+                spaces.get(id).keys.clear();
+                spaces.get(id).keys.putAll(keys);
+            });
         } else if (isChange) {
             revision++;
         }

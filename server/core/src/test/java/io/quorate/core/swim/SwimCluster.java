@@ -166,10 +166,8 @@ final class SwimCluster {
 
     boolean areAllAlive() {
         return Stream.of(all)
-                .allMatch(
-                        each ->
-                                each.swim.status().all(MemberLiveness.ALIVE).size()
-                                        == all.length - 1);
+                .allMatch(each ->
+                        each.swim.status().all(MemberLiveness.ALIVE).size() == all.length - 1);
     }
 
     private List<NodeId> activePeers() {

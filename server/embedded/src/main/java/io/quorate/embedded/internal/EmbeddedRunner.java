@@ -72,12 +72,11 @@ final class EmbeddedRunner extends NodeRunner {
         NodeRun begun = NodeRun.begin(config);
         run = Optional.of(begun);
         return begun.ended()
-                .thenApply(
-                        failure -> {
-                            run = Optional.empty();
-                            return failure.map(this::failed)
-                                    .orElse(isKilled ? KILLED : ExitCode.DONE.code());
-                        });
+                .thenApply(failure -> {
+                    run = Optional.empty();
+                    return failure.map(this::failed)
+                            .orElse(isKilled ? KILLED : ExitCode.DONE.code());
+                });
     }
 
     private int makeSoleSurvivor(KvdConfig config) {

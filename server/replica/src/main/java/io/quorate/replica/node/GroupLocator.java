@@ -42,15 +42,8 @@ record GroupLocator(
                         .directory()
                         .replicasOf(group)
                         .map(set -> reconciler.placement().reports().nodesByPreference(group, set))
-                        .orElseGet(
-                                () ->
-                                        List.copyOf(
-                                                reconciler
-                                                        .first()
-                                                        .engine
-                                                        .view()
-                                                        .members()
-                                                        .voters())));
+                        .orElseGet(() ->
+                                List.copyOf(reconciler.first().engine.view().members().voters())));
         nodes.removeIf(node -> node.equals(self) || mayBeLeftBehind(node));
         return nodes.stream().distinct().toList();
     }

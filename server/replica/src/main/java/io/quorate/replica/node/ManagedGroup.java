@@ -92,10 +92,8 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     boolean mustHandOver(ReplicaSet set) {
         boolean leaves =
                 set.move()
-                        .filter(
-                                move ->
-                                        !move.isCancelled()
-                                                && move.old().equals(engine.view().leader()))
+                        .filter(move ->
+                                !move.isCancelled() && move.old().equals(engine.view().leader()))
                         .isPresent();
         if (!leaves || handedOverMove == set.moves()) return false;
         handedOverMove = set.moves();
@@ -159,11 +157,10 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     /** Transfers leadership to a connected, caught-up voter that the cluster has not removed. */
     void transferToAny(Members cluster, Set<NodeId> connected) {
         List<NodeId> candidates = new ArrayList<>(engine.view().members().nextVoters());
-        candidates.removeIf(
-                it ->
-                        cluster.isRemoved(it.node())
-                                || !mayTransferTo(it)
-                                || !connected.contains(it.node()));
+        candidates.removeIf(it ->
+                cluster.isRemoved(it.node())
+                        || !mayTransferTo(it)
+                        || !connected.contains(it.node()));
         if (candidates.isEmpty()) return;
         // Rotate through the candidates, because one of them may have been removed from the cluster
         // without having learned of its removal.

@@ -153,11 +153,10 @@ public final class PlacementReconciler {
         return location.placed()
                 .filter(set -> set.move().isPresent())
                 .map(ReplicaSet::moves)
-                .or(
-                        () ->
-                                location.ring()
-                                        .filter(Ring::isChanging)
-                                        .map(ring -> (long) ring.goal().replicas().hashCode()));
+                .or(() ->
+                        location.ring()
+                                .filter(Ring::isChanging)
+                                .map(ring -> (long) ring.goal().replicas().hashCode()));
     }
 
     /** The placement as this node sees it. This runs the planner, to learn the obstacles. */
@@ -217,9 +216,8 @@ public final class PlacementReconciler {
             first.propose(new Command.ChangePlacement(change));
         long switchover = cluster.members().switchovers() + 1;
         VoterPlanner.plan(cluster)
-                .ifPresent(
-                        voters ->
-                                first.change(new MembershipChange.Switchover(voters, switchover)));
+                .ifPresent(voters ->
+                        first.change(new MembershipChange.Switchover(voters, switchover)));
         // The reports must show the last transfers before more are planned.
         if (Math.abs(nowNanos - transferredNanos) < host.reportNanos()) return;
         transferredNanos = nowNanos;
@@ -249,15 +247,11 @@ public final class PlacementReconciler {
                     : Optional.empty();
         if (partition.get().index() > 0) return Optional.empty();
         Members cluster = first.engine.view().members();
-        return removal.filter(
-                _ ->
-                        first.state.directory().allOf(location).stream()
-                                .allMatch(
-                                        its ->
-                                                isDeleted(its)
-                                                        || its.placed()
-                                                                .orElseThrow()
-                                                                .hasNoMajorityIn(cluster)));
+        return removal.filter(_ ->
+                first.state.directory().allOf(location).stream()
+                        .allMatch(its ->
+                                isDeleted(its)
+                                        || its.placed().orElseThrow().hasNoMajorityIn(cluster)));
     }
 
     private boolean isDeleted(KeyspaceLocation location) {
@@ -274,10 +268,9 @@ public final class PlacementReconciler {
                 .filter(its -> set.move().isPresent() && its.move() == set.moves())
                 .map(Leadership::progress)
                 .filter(Progress::isFinal)
-                .map(
-                        end ->
-                                new PlacementChange.EndMove(
-                                        location.group(), set.moves(), end == Progress.FINISHED))
+                .map(end ->
+                        new PlacementChange.EndMove(
+                                location.group(), set.moves(), end == Progress.FINISHED))
                 .map(Command.ChangePlacement::new);
     }
 
@@ -308,26 +301,24 @@ public final class PlacementReconciler {
             GroupId group = location.group();
             location.placed()
                     .flatMap(set -> reports.leader(group, set))
-                    .ifPresent(
-                            leader ->
-                                    led.put(
-                                            group,
-                                            new ClusterState.Group(
-                                                    leader.node(),
-                                                    reports.storeBytes(leader.node(), group),
-                                                    leader.report().voters())));
+                    .ifPresent(leader ->
+                            led.put(
+                                    group,
+                                    new ClusterState.Group(
+                                            leader.node(),
+                                            reports.storeBytes(leader.node(), group),
+                                            leader.report().voters())));
         }
         SortedMap<GroupId, Long> ringBytes = new TreeMap<>();
         directory
                 .rings()
-                .forEach(
-                        (id, ring) ->
-                                ringBytes.put(
-                                        id,
-                                        ring.holders().stream()
-                                                .mapToLong(node -> reports.storeBytes(node, id))
-                                                .max()
-                                                .orElse(0)));
+                .forEach((id, ring) ->
+                        ringBytes.put(
+                                id,
+                                ring.holders().stream()
+                                        .mapToLong(node -> reports.storeBytes(node, id))
+                                        .max()
+                                        .orElse(0)));
         return new ClusterState(directory, members, nodes, led, ringBytes);
     }
 
@@ -342,12 +333,11 @@ public final class PlacementReconciler {
     /** The connected nodes, without those that report that they have lost contact with group 1. */
     Set<NodeId> inContactWithFirstGroup() {
         var nodes = new TreeSet<>(scheduler.connected());
-        nodes.removeIf(
-                node ->
-                        reports.isUp(node)
-                                && reports.of(node)
-                                        .filter(report -> !report.knowsFirstLeader())
-                                        .isPresent());
+        nodes.removeIf(node ->
+                reports.isUp(node)
+                        && reports.of(node)
+                                .filter(report -> !report.knowsFirstLeader())
+                                .isPresent());
         return nodes;
     }
 }

@@ -95,9 +95,8 @@ final class PlacementReporter {
                             managed.state.storeBytes(),
                             Optional.ofNullable(led.get(managed.group))));
         rings.sizes()
-                .forEach(
-                        (ring, bytes) ->
-                                replicas.put(ring, new ReplicaReport(bytes, Optional.empty())));
+                .forEach((ring, bytes) ->
+                        replicas.put(ring, new ReplicaReport(bytes, Optional.empty())));
         DiskUsage disk = host.disk();
         var report =
                 new Report(

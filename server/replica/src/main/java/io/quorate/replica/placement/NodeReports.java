@@ -102,12 +102,11 @@ public final class NodeReports {
 
     private Stream<Leader> claims(GroupId group, ReplicaSet set) {
         return set.nodes().stream()
-                .flatMap(
-                        node ->
-                                of(node, group)
-                                        .flatMap(ReplicaReport::leadership)
-                                        .map(its -> new Leader(node, its))
-                                        .stream());
+                .flatMap(node ->
+                        of(node, group)
+                                .flatMap(ReplicaReport::leadership)
+                                .map(its -> new Leader(node, its))
+                                .stream());
     }
 
     /**

@@ -87,12 +87,11 @@ public final class PlacementCodec {
     private static Leadership leadership(RowReader from) {
         return new Leadership(
                 from.varint(),
-                from.optional(
-                        () ->
-                                new Contents(
-                                        KeyspaceLimits.read(from),
-                                        new Usage(from.varint(), from.varint()),
-                                        from.varint())),
+                from.optional(() ->
+                        new Contents(
+                                KeyspaceLimits.read(from),
+                                new Usage(from.varint(), from.varint()),
+                                from.varint())),
                 from.varint(),
                 from.varint(),
                 from.choice(ReplicaSetSync.Progress.values()),

@@ -91,12 +91,11 @@ public record PlacementStatus(
         PlacementSettings settings = cluster.directory().placement();
         List<Node> nodes =
                 cluster.nodes().values().stream()
-                        .map(
-                                node ->
-                                        new Node(
-                                                node,
-                                                cluster.members().hasVote(node.id()),
-                                                settings.draining().contains(node.id())))
+                        .map(node ->
+                                new Node(
+                                        node,
+                                        cluster.members().hasVote(node.id()),
+                                        settings.draining().contains(node.id())))
                         .toList();
         Map<GroupId, MovePlan.Obstacle> obstacles = new TreeMap<>();
         found.forEach(its -> obstacles.putIfAbsent(its.group(), its));

@@ -78,10 +78,9 @@ final class LocalTails {
         NavigableMap<Long, LogTail.Accepted> copied = copies.get(group.id());
         if (copied == null) return tail;
         copied.headMap(group.engine().commitIndex(), true).clear();
-        tail.forEach(
-                (slot, own) ->
-                        copied.computeIfPresent(
-                                slot, (_, copy) -> copy.round() > own.round() ? copy : null));
+        tail.forEach((slot, own) ->
+                copied.computeIfPresent(
+                        slot, (_, copy) -> copy.round() > own.round() ? copy : null));
         tail.putAll(copied);
         return tail;
     }

@@ -41,10 +41,9 @@ final class LossEstimate {
         withoutMajority = reports.withoutMajority(plan);
         torn = reports.torn(plan, group -> group.compareTo(directory.last()) <= 0);
         lastRevisions = reports.lastRevisions(plan);
-        outsiders.forEach(
-                (node, report) -> {
-                    if (!plan.includes(node)) compare(node, report);
-                });
+        outsiders.forEach((node, report) -> {
+            if (!plan.includes(node)) compare(node, report);
+        });
     }
 
     /** A group that keeps its majority may still take writes, so its reports are not compared. */

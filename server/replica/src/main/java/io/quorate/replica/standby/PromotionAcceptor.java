@@ -247,9 +247,8 @@ final class PromotionAcceptor {
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()
-                                .anyMatch(
-                                        group ->
-                                                group.engine().members().isOnlyVoter(group.self()));
+                                .anyMatch(group ->
+                                        group.engine().members().isOnlyVoter(group.self()));
         if (mayLead || now.pending(context.self).isPresent()) context.host.restart();
         else set(state);
     }

@@ -64,14 +64,11 @@ record PromotionPreconditions(
     /** A leader counts only with a majority: it lasts an election timeout after it has lost one. */
     private boolean allGroupsAreLedWithout(SortedSet<NodeId> lost) {
         NodeReports reports = context.host.reports();
-        return context.allGroups(
-                        group ->
-                                group.engine().leader().isPresent()
-                                        && keepsMajority(group.voters().toList(), lost))
-                && context.allPlaced(
-                        (group, set) ->
-                                reports.leader(group, set).isPresent()
-                                        && keepsMajority(reports.voters(group, set), lost));
+        return context.allGroups(group ->
+                group.engine().leader().isPresent() && keepsMajority(group.voters().toList(), lost))
+                && context.allPlaced((group, set) ->
+                        reports.leader(group, set).isPresent()
+                                && keepsMajority(reports.voters(group, set), lost));
     }
 
     private static boolean keepsMajority(Collection<NodeId> voters, SortedSet<NodeId> lost) {

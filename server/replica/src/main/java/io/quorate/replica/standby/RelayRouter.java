@@ -267,11 +267,10 @@ final class RelayRouter {
     void flush(long nowNanos) {
         toRelays.forEach(
                 (relay, batch) -> sendInFrames(relay, context.self, batch.takeIfDue(nowNanos)));
-        responses.forEach(
-                (to, batch) -> {
-                    for (Relayed.Item item : batch.takeIfDue(nowNanos))
-                        context.host.send(item.group(), to, item.message());
-                });
+        responses.forEach((to, batch) -> {
+            for (Relayed.Item item : batch.takeIfDue(nowNanos))
+                context.host.send(item.group(), to, item.message());
+        });
     }
 
     void clear() {

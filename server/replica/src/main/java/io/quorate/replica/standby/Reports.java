@@ -109,11 +109,10 @@ record Reports(
                 sources.put(group, source(group, voters, Optional.empty()));
         }
         first.placed()
-                .forEach(
-                        (group, set) ->
-                                set.promoted(voters)
-                                        .flatMap(left -> source(group, set, left, epoch))
-                                        .ifPresent(source -> sources.put(group, source)));
+                .forEach((group, set) ->
+                        set.promoted(voters)
+                                .flatMap(left -> source(group, set, left, epoch))
+                                .ifPresent(source -> sources.put(group, source)));
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
@@ -171,11 +170,10 @@ record Reports(
         boolean hasSwitched = before.switchovers() > 0 && !before.learners().isEmpty();
         long founders =
                 open.stream()
-                        .filter(
-                                its ->
-                                        !hasSwitched
-                                                && its.replicaNumber() == 0
-                                                && before.voters().contains(its))
+                        .filter(its ->
+                                !hasSwitched
+                                        && its.replicaNumber() == 0
+                                        && before.voters().contains(its))
                         .count();
         return 2 * founders > Math.max(before.copies(), before.voters().size());
     }
@@ -213,16 +211,15 @@ record Reports(
     List<GroupLogs.Transfer> transfers(PromotionPlan plan) {
         List<GroupLogs.Transfer> transfers = new ArrayList<>();
         plan.sources()
-                .forEach(
-                        (group, source) -> {
-                            List<NodeId> holders =
-                                    plan.members().ids().stream()
-                                            .map(node -> byNode.get(node).replica(node, group))
-                                            .toList();
-                            logs(group)
-                                    .missing(source.replica(), holders, plan.epoch())
-                                    .ifPresent(transfers::add);
-                        });
+                .forEach((group, source) -> {
+                    List<NodeId> holders =
+                            plan.members().ids().stream()
+                                    .map(node -> byNode.get(node).replica(node, group))
+                                    .toList();
+                    logs(group)
+                            .missing(source.replica(), holders, plan.epoch())
+                            .ifPresent(transfers::add);
+                });
         return transfers;
     }
 
@@ -230,22 +227,19 @@ record Reports(
     SortedSet<GroupId> withoutMajority(PromotionPlan plan) {
         var groups = new TreeSet<GroupId>();
         newest().placed()
-                .forEach(
-                        (group, set) -> {
-                            List<NodeId> here =
-                                    set.replicas().stream()
-                                            .filter(replica -> isInSite(replica.node()))
-                                            .toList();
-                            long frozen =
-                                    here.stream()
-                                            .filter(
-                                                    replica ->
-                                                            plan.includes(replica.node())
-                                                                    && cut(replica, group)
-                                                                            .isPresent())
-                                            .count();
-                            if (2 * frozen <= here.size()) groups.add(group);
-                        });
+                .forEach((group, set) -> {
+                    List<NodeId> here =
+                            set.replicas().stream()
+                                    .filter(replica -> isInSite(replica.node()))
+                                    .toList();
+                    long frozen =
+                            here.stream()
+                                    .filter(replica ->
+                                            plan.includes(replica.node())
+                                                    && cut(replica, group).isPresent())
+                                    .count();
+                    if (2 * frozen <= here.size()) groups.add(group);
+                });
         return groups;
     }
 
@@ -256,11 +250,10 @@ record Reports(
     SortedSet<GroupId> needingForce(PromotionPlan plan) {
         SortedSet<GroupId> groups = withoutMajority(plan);
         if (lost.isPresent())
-            groups.removeIf(
-                    group ->
-                            plan.hasDataOf(group)
-                                    || newest().placed().get(group).nodes().stream()
-                                            .allMatch(this::isInSite));
+            groups.removeIf(group ->
+                    plan.hasDataOf(group)
+                            || newest().placed().get(group).nodes().stream()
+                                    .allMatch(this::isInSite));
         return groups;
     }
 

@@ -103,10 +103,9 @@ final class SiteMonitor {
                 (group, lag) -> peer.asOfNanos.put(group, echoedNanos - lag * NANOS_PER_MILLI));
         peer.asOfNanos
                 .keySet()
-                .removeIf(
-                        group ->
-                                !context.groups.containsKey(group)
-                                        && context.host.directory().replicasOf(group).isEmpty());
+                .removeIf(group ->
+                        !context.groups.containsKey(group)
+                                && context.host.directory().replicasOf(group).isEmpty());
     }
 
     /** Forgets the peers that are down and not in the given set. */

@@ -89,12 +89,9 @@ public record StandbyStatus(
         if (group.isFirst()) return Keyspaces.DEFAULT_NAME;
         return directory
                 .find(group)
-                .map(
-                        location ->
-                                location.keyspace().name()
-                                        + location.partition()
-                                                .map(its -> "/" + its.index())
-                                                .orElse(""))
+                .map(location ->
+                        location.keyspace().name()
+                                + location.partition().map(its -> "/" + its.index()).orElse(""))
                 .orElse("group " + group.value());
     }
 }

@@ -32,13 +32,9 @@ final class TailCodec {
                 from.node(),
                 from.choice(EngineKind.values()),
                 id(from),
-                from.list(
-                        () ->
-                                new TailSummary.Run(
-                                        from.varint(),
-                                        from.varint(),
-                                        from.varint(),
-                                        from.varint())),
+                from.list(() ->
+                        new TailSummary.Run(
+                                from.varint(), from.varint(), from.varint(), from.varint())),
                 MembersCodec.read(from.sized())
                         .orElseThrow(() -> from.malformed("has no members")));
     }

@@ -50,14 +50,13 @@ public record TailSummary(
     /** Whether the voters that are not on these nodes could acknowledge a write by themselves. */
     boolean hasWriteQuorumOutside(Set<NodeId> nodes) {
         return Stream.of(members.voters(), members.nextVoters())
-                .anyMatch(
-                        voters -> {
-                            int quorum = voters.size() / 2 + 1;
-                            if (members.writeQuorum() != Members.MAJORITY)
-                                quorum = Math.min(quorum, members.writeQuorum());
-                            return voters.stream().filter(id -> !nodes.contains(id.node())).count()
-                                    >= quorum;
-                        });
+                .anyMatch(voters -> {
+                    int quorum = voters.size() / 2 + 1;
+                    if (members.writeQuorum() != Members.MAJORITY)
+                        quorum = Math.min(quorum, members.writeQuorum());
+                    return voters.stream().filter(id -> !nodes.contains(id.node())).count()
+                            >= quorum;
+                });
     }
 
     /** The last entry of a Raft log. */

@@ -277,10 +277,9 @@ public final class LockWaitQueue {
     /** Wraps a write so that its keys count as locked until it is applied or has failed. */
     private ReplicaInput.Write holding(Footprint keys, ReplicaInput.Write write) {
         Runnable unlock = proposed.add(keys);
-        return write.whenEnded(
-                () -> {
-                    unlock.run();
-                    hasChanged = true;
-                });
+        return write.whenEnded(() -> {
+            unlock.run();
+            hasChanged = true;
+        });
     }
 }

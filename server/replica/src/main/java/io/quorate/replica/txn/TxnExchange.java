@@ -188,10 +188,8 @@ final class TxnExchange {
                         && !replicas.leads(step.group())
                         && txn.participants().stream()
                                 .map(TxnPart::group)
-                                .anyMatch(
-                                        its ->
-                                                its.compareTo(step.group()) < 0
-                                                        && peers.isPlaced(its));
+                                .anyMatch(its ->
+                                        its.compareTo(step.group()) < 0 && peers.isPlaced(its));
         if (followsPlacedVote) awaitedLink(local, step.group()).steps.add(step);
         else request(local, step);
     }
@@ -241,20 +239,18 @@ final class TxnExchange {
 
     /** Sends the requests of this run of the driver, and the responses that are due. */
     void flush(long nowNanos, boolean isTick) {
-        links.forEach(
-                (pair, link) -> {
-                    Optional<KeyValueMachine> state = replicas.state(pair.local);
-                    if (state.isPresent() && link.isAwaited)
-                        request(nowNanos, isTick, pair, link, state.get());
-                    // A participant waits only at ticks. A run between two says nothing about it.
-                    else if (isTick) link.unansweredSinceNanos = OptionalLong.empty();
-                    if (state.isPresent())
-                        link.subscribers.forEach(
-                                (node, its) -> respond(pair, node, its, state.get()));
-                    link.isAwaited = false;
-                    link.steps.clear();
-                    link.wanted.clear();
-                });
+        links.forEach((pair, link) -> {
+            Optional<KeyValueMachine> state = replicas.state(pair.local);
+            if (state.isPresent() && link.isAwaited)
+                request(nowNanos, isTick, pair, link, state.get());
+            // A participant waits only at ticks. A run between two says nothing about it.
+            else if (isTick) link.unansweredSinceNanos = OptionalLong.empty();
+            if (state.isPresent())
+                link.subscribers.forEach((node, its) -> respond(pair, node, its, state.get()));
+            link.isAwaited = false;
+            link.steps.clear();
+            link.wanted.clear();
+        });
         if (isTick) expire(nowNanos);
     }
 
@@ -322,23 +318,15 @@ final class TxnExchange {
     private void expire(long nowNanos) {
         links.entrySet().removeIf(its -> nowNanos - its.getValue().usedNanos >= UNUSED_NANOS);
         resultBytes = 0;
-        links.forEach(
-                (pair, link) -> {
-                    link.subscribers.values().removeIf(its -> nowNanos - its.untilNanos >= 0);
-                    Optional<TxnTable> txns = replicas.state(pair.local).map(KeyValueMachine::txns);
-                    link.results
-                            .keySet()
-                            .removeIf(
-                                    number ->
-                                            txns.flatMap(
-                                                            its ->
-                                                                    its.coordinated(
-                                                                            new TxnId(
-                                                                                    pair.local,
-                                                                                    number)))
-                                                    .isEmpty());
-                    for (TxnTable.Results results : link.results.values())
-                        resultBytes += results.bytes();
-                });
+        links.forEach((pair, link) -> {
+            link.subscribers.values().removeIf(its -> nowNanos - its.untilNanos >= 0);
+            Optional<TxnTable> txns = replicas.state(pair.local).map(KeyValueMachine::txns);
+            link.results
+                    .keySet()
+                    .removeIf(number ->
+                            txns.flatMap(its -> its.coordinated(new TxnId(pair.local, number)))
+                                    .isEmpty());
+            for (TxnTable.Results results : link.results.values()) resultBytes += results.bytes();
+        });
     }
 }

@@ -76,11 +76,9 @@ public final class TxnUpdateCodec {
         OpenTxns released = OpenTxns.read(from);
         OpenTxns open = OpenTxns.read(from);
         Optional<TxnUpdate.Request> request =
-                from.optional(
-                        () ->
-                                new TxnUpdate.Request(
-                                        from.list(from::sized),
-                                        new TreeSet<>(from.list(from::varint))));
+                from.optional(() ->
+                        new TxnUpdate.Request(
+                                from.list(from::sized), new TreeSet<>(from.list(from::varint))));
         SortedMap<Long, TxnTable.Results> results =
                 from.map(
                         from::varint,

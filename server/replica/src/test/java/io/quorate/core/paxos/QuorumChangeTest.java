@@ -94,10 +94,9 @@ class QuorumChangeTest {
         house.cutOff(3, 5);
         leader.reconfigures(
                 new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(4), "", n(5), ""))));
-        house.until(
-                () ->
-                        leader.status().members().isChanging()
-                                && house.at(4).learned() == leader.learned());
+        house.until(() ->
+                leader.status().members().isChanging()
+                        && house.at(4).learned() == leader.learned());
         // Both new voters keep up, but miss the last write before the switch.
         house.loss =
                 (_, to, message) -> to.equals(n(3)) || (hasCommand(message) && !to.equals(n(2)));

@@ -82,10 +82,9 @@ class StopSignTest {
     private static boolean isSwitch(PeerMessage message) {
         return message instanceof Accept accept
                 && accept.values().stream()
-                        .anyMatch(
-                                it ->
-                                        it.kind() == Entry.Kind.MEMBERSHIP
-                                                && Members.of(it).voters().size() == 5);
+                        .anyMatch(it ->
+                                it.kind() == Entry.Kind.MEMBERSHIP
+                                        && Members.of(it).voters().size() == 5);
     }
 
     @Test

@@ -159,11 +159,10 @@ class DataTypesTest extends RingFixture {
                             new Mutation.Add(value, 0), type == RingSettings.Conflict.SET,
                             new Mutation.Remove(value), type == RingSettings.Conflict.SET,
                             new Mutation.Delete(), true);
-            fits.forEach(
-                    (mutation, isTaken) -> {
-                        if (isTaken) done(tryUpdate(a, 2, mutation));
-                        else assertRefused(RingReply.Reason.UNSUPPORTED, tryUpdate(a, 2, mutation));
-                    });
+            fits.forEach((mutation, isTaken) -> {
+                if (isTaken) done(tryUpdate(a, 2, mutation));
+                else assertRefused(RingReply.Reason.UNSUPPORTED, tryUpdate(a, 2, mutation));
+            });
         }
     }
 

@@ -151,10 +151,9 @@ class FsyncOrderTest extends ScriptedRingFixture {
     void aReplicaServesOnlyWhenItsJoinIsSynced() {
         put(a, 3, "milk");
         c.tearJournal(0);
-        await(
-                () ->
-                        c.status().condition() == ReplicaCondition.JOINING
-                                && c.count(RingStatus.Count.WALKS) == 1);
+        await(() ->
+                c.status().condition() == ReplicaCondition.JOINING
+                        && c.count(RingStatus.Count.WALKS) == 1);
         c.isJournalStalled = true;
         settle();
         assertEquals(2, c.count(RingStatus.Count.WALKS));

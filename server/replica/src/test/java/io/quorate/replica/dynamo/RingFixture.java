@@ -222,11 +222,8 @@ abstract class RingFixture {
 
     private static List<String> texts(List<Sibling> values) {
         return values.stream()
-                .map(
-                        each ->
-                                new String(
-                                        each.value().orElseThrow().toArray(),
-                                        StandardCharsets.UTF_8))
+                .map(each ->
+                        new String(each.value().orElseThrow().toArray(), StandardCharsets.UTF_8))
                 .sorted()
                 .toList();
     }

@@ -24,13 +24,12 @@ final class JournalModel {
 
     JournalModel copy() {
         var copy = new JournalModel();
-        logs.forEach(
-                (group, log) -> {
-                    Log same = copy.of(group);
-                    same.promise = log.promise;
-                    same.entries = new TreeMap<>(log.entries);
-                    same.released = log.released;
-                });
+        logs.forEach((group, log) -> {
+            Log same = copy.of(group);
+            same.promise = log.promise;
+            same.entries = new TreeMap<>(log.entries);
+            same.released = log.released;
+        });
         return copy;
     }
 

@@ -221,11 +221,10 @@ public final class MemoryDisk implements Disk {
     public void rename(String from, String to) throws IOException {
         Contents contents = contents(from);
         if (names.containsKey(to)) throw new IOException("there is a file " + to);
-        change(
-                names -> {
-                    names.remove(from);
-                    names.put(to, contents);
-                });
+        change(names -> {
+            names.remove(from);
+            names.put(to, contents);
+        });
     }
 
     @Override

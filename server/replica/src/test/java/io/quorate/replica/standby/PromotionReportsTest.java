@@ -180,17 +180,16 @@ final class PromotionReportsTest {
         Directory directory = directoryWith(route);
         reportWithDirectory(route, 0, W1, W2);
         // The founders have not opened the group.
-        byNode.replaceAll(
-                (_, its) ->
-                        new NodeReport(
-                                SITES,
-                                MEMBERS,
-                                new TreeMap<>(Map.of(GroupId.FIRST, cut(9))),
-                                new TreeMap<>(),
-                                its.placed(),
-                                new TreeMap<>(),
-                                new TreeMap<>(),
-                                its.directory()));
+        byNode.replaceAll((_, its) ->
+                new NodeReport(
+                        SITES,
+                        MEMBERS,
+                        new TreeMap<>(Map.of(GroupId.FIRST, cut(9))),
+                        new TreeMap<>(),
+                        its.placed(),
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        its.directory()));
         PromotionPlan plan = promotion().plan(1);
         List<KeyspaceLoss> losses =
                 new LossEstimate(promotion(), plan, directory, new TreeMap<>()).losses();

@@ -29,12 +29,9 @@ final class ManyFilesTest {
     void receivingListsTheDirectoryOnce() throws IOException {
         List<SnapshotFile> files =
                 IntStream.range(0, 100)
-                        .mapToObj(
-                                i ->
-                                        new SnapshotFile(
-                                                i + ".sst",
-                                                content(i).size(),
-                                                ContentHash.of(content(i))))
+                        .mapToObj(i ->
+                                new SnapshotFile(
+                                        i + ".sst", content(i).size(), ContentHash.of(content(i))))
                         .toList();
         var incoming =
                 new IncomingSnapshot(

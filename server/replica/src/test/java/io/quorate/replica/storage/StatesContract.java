@@ -247,11 +247,8 @@ public abstract class StatesContract {
 
     private static int largest(Manifest manifest) {
         return IntStream.range(0, manifest.files().size())
-                .reduce(
-                        (a, b) ->
-                                manifest.files().get(a).bytes() >= manifest.files().get(b).bytes()
-                                        ? a
-                                        : b)
+                .reduce((a, b) ->
+                        manifest.files().get(a).bytes() >= manifest.files().get(b).bytes() ? a : b)
                 .orElseThrow();
     }
 

@@ -84,11 +84,10 @@ final class WatchRightsTest {
 
     private static List<String> values(RecordingSink sink) {
         return sink.events().stream()
-                .map(
-                        event ->
-                                new String(
-                                        event.version().orElseThrow().value().toArray(),
-                                        StandardCharsets.UTF_8))
+                .map(event ->
+                        new String(
+                                event.version().orElseThrow().value().toArray(),
+                                StandardCharsets.UTF_8))
                 .toList();
     }
 

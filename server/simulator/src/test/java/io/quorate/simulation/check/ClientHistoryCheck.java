@@ -105,12 +105,8 @@ public final class ClientHistoryCheck {
                     .computeIfAbsent(live.get().modRevision(), _ -> new ArrayList<>())
                     .add(new Invocation.Put(key.toString(), name(live.get().value())));
         }
-        byRevision.forEach(
-                (revision, puts) ->
-                        unasked(
-                                puts,
-                                Collections.nCopies(puts.size(), new Response.Stored()),
-                                revision));
+        byRevision.forEach((revision, puts) ->
+                unasked(puts, Collections.nCopies(puts.size(), new Response.Stored()), revision));
         applied(Long.MAX_VALUE);
     }
 
@@ -165,11 +161,10 @@ public final class ClientHistoryCheck {
         return new Response.Each(
                 ((Operation.Request.DeleteRange) request)
                         .keys().stream()
-                                .<Response>map(
-                                        key ->
-                                                removed.contains(key)
-                                                        ? new Response.Deleted()
-                                                        : new Response.Absent())
+                                .<Response>map(key ->
+                                        removed.contains(key)
+                                                ? new Response.Deleted()
+                                                : new Response.Absent())
                                 .toList());
     }
 

@@ -29,16 +29,11 @@ final class ClockControlsTest {
     void aClockThatStopsBreaksAPromiseThatARunningClockKeeps(String violation, long first) {
         long seed =
                 LongStream.range(first, first + SEEDS)
-                        .filter(
-                                each ->
-                                        RunPlan.of(EngineKind.RAFT, each)
-                                                .swarm()
-                                                .clocks()
-                                                .areGood())
-                        .filter(
-                                each ->
-                                        run(each, SuspendFaults.Kind.CLOCKS_STOP_UNEXCUSED)
-                                                .contains(violation))
+                        .filter(each ->
+                                RunPlan.of(EngineKind.RAFT, each).swarm().clocks().areGood())
+                        .filter(each ->
+                                run(each, SuspendFaults.Kind.CLOCKS_STOP_UNEXCUSED)
+                                        .contains(violation))
                         .findFirst()
                         .orElseThrow(() -> new AssertionError("no node ever " + violation));
         System.out.printf("with clocks that stop: seed %d %s%n", seed, violation);

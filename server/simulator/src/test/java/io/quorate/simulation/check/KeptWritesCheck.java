@@ -137,10 +137,9 @@ final class KeptWritesCheck {
         String name = StandbyStatus.keyspaceOf(groups.directory().current(), group);
         InvariantViolation.require(
                 plan.losses().stream()
-                        .anyMatch(
-                                loss ->
-                                        loss.keyspace().equals(name)
-                                                && loss.extent() != KeyspaceLoss.Extent.NONE),
+                        .anyMatch(loss ->
+                                loss.keyspace().equals(name)
+                                        && loss.extent() != KeyspaceLoss.Extent.NONE),
                 "%s loses writes, and the plan names only %s",
                 name,
                 plan.losses());

@@ -86,14 +86,13 @@ public final class LossCheck {
                 state.revision());
         state.txns()
                 .parts()
-                .forEach(
-                        (id, part) -> {
-                            if (part instanceof PartState.Prepared) note(prepared, id, group);
-                            if (part instanceof PartState.Finished) note(finished, id, group);
-                            if (part instanceof PartState.Prepared
-                                    && state.txns().termination(id.coordinator()).isCommitted(id))
-                                note(finishing, id, group);
-                        });
+                .forEach((id, part) -> {
+                    if (part instanceof PartState.Prepared) note(prepared, id, group);
+                    if (part instanceof PartState.Finished) note(finished, id, group);
+                    if (part instanceof PartState.Prepared
+                            && state.txns().termination(id.coordinator()).isCommitted(id))
+                        note(finishing, id, group);
+                });
     }
 
     /** One batch may finish a part and remove it, so that no state shows it as finished. */
@@ -117,18 +116,17 @@ public final class LossCheck {
 
     /** Call when no transaction is open. {@code live} are the groups that were not deleted. */
     public void requireWholeTxns(List<GroupId> live) {
-        finished.forEach(
-                (id, committed) -> {
-                    if (!lost.contains(id.coordinator())) return;
-                    var aborted = new TreeSet<>(prepared.getOrDefault(id, Collections.emptySet()));
-                    aborted.removeAll(committed);
-                    aborted.retainAll(live);
-                    InvariantViolation.require(
-                            aborted.isEmpty(),
-                            "transaction %s of a lost group is committed in %s, and aborted in %s",
-                            id,
-                            committed,
-                            aborted);
-                });
+        finished.forEach((id, committed) -> {
+            if (!lost.contains(id.coordinator())) return;
+            var aborted = new TreeSet<>(prepared.getOrDefault(id, Collections.emptySet()));
+            aborted.removeAll(committed);
+            aborted.retainAll(live);
+            InvariantViolation.require(
+                    aborted.isEmpty(),
+                    "transaction %s of a lost group is committed in %s, and aborted in %s",
+                    id,
+                    committed,
+                    aborted);
+        });
     }
 }

@@ -94,10 +94,8 @@ public final class PromotionCheck {
         InvariantViolation.require(
                 frozen.stream()
                                 .map(id -> cluster.host(id).storage().roster().sites())
-                                .anyMatch(
-                                        view ->
-                                                view.isMajority(
-                                                        vote.plan().site(), frozen::contains))
+                                .anyMatch(view ->
+                                        view.isMajority(vote.plan().site(), frozen::contains))
                         || !allKnowTheSites(),
                 "there is a plan, and only %s are frozen",
                 frozen);
@@ -106,13 +104,12 @@ public final class PromotionCheck {
     /** A node's disk may be behind the sites that it has reported. */
     private boolean allKnowTheSites() {
         return frozen.stream()
-                .allMatch(
-                        id ->
-                                cluster.host(id)
-                                        .storage()
-                                        .roster()
-                                        .sites()
-                                        .equals(groups.directory().sites()));
+                .allMatch(id ->
+                        cluster.host(id)
+                                .storage()
+                                .roster()
+                                .sites()
+                                .equals(groups.directory().sites()));
     }
 
     private void chosen(PromotionPlan first) {
@@ -120,24 +117,23 @@ public final class PromotionCheck {
         losses.chosen(first, kept.isOfVersion10(first));
         kept.chosen(first);
         first.sources()
-                .forEach(
-                        (group, source) -> {
-                            for (NodeId voter : first.membersOf(group).ids()) {
-                                long known =
-                                        cluster.host(voter.node())
-                                                .replica(group)
-                                                .filter(its -> its.id().equals(voter))
-                                                .map(its -> its.engine().view().commitIndex())
-                                                .orElse(0L);
-                                InvariantViolation.require(
-                                        known <= source.index(),
-                                        "%s goes on from %s, and %s knows %d as committed",
-                                        group,
-                                        source,
-                                        voter,
-                                        known);
-                            }
-                        });
+                .forEach((group, source) -> {
+                    for (NodeId voter : first.membersOf(group).ids()) {
+                        long known =
+                                cluster.host(voter.node())
+                                        .replica(group)
+                                        .filter(its -> its.id().equals(voter))
+                                        .map(its -> its.engine().view().commitIndex())
+                                        .orElse(0L);
+                        InvariantViolation.require(
+                                known <= source.index(),
+                                "%s goes on from %s, and %s knows %d as committed",
+                                group,
+                                source,
+                                voter,
+                                known);
+                    }
+                });
     }
 
     /** The last entry of a group's old history that is kept. */
@@ -151,10 +147,8 @@ public final class PromotionCheck {
         CommittedHistory old = groups.of(group).world().history();
         return index <= old.applied()
                 && entries.entrySet().stream()
-                        .filter(
-                                its ->
-                                        its.getKey().group.equals(group)
-                                                && its.getKey().index <= index)
+                        .filter(its ->
+                                its.getKey().group.equals(group) && its.getKey().index <= index)
                         .allMatch(its -> its.getValue().term() == old.termAt(its.getKey().index));
     }
 

@@ -58,16 +58,15 @@ public final class UserResponseCheck implements WriteCallback {
                 entries.reversed().stream()
                         .filter(its -> its.outcome().equals(plain))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new InvariantViolation(
-                                                request
-                                                        + " is answered with "
-                                                        + outcome
-                                                        + ", and came to "
-                                                        + entries.stream()
-                                                                .map(UsersModel.Judgement::outcome)
-                                                                .toList()));
+                        .orElseThrow(() ->
+                                new InvariantViolation(
+                                        request
+                                                + " is answered with "
+                                                + outcome
+                                                + ", and came to "
+                                                + entries.stream()
+                                                        .map(UsersModel.Judgement::outcome)
+                                                        .toList()));
         InvariantViolation.require(
                 entry.rights().version() >= knownVersion,
                 "%s is judged by the rights of revision %d, and its leader knew those of %d",

@@ -128,10 +128,9 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
     public void send(WatchBatch sending) {
         host().crashPoint();
         unread++;
-        back(
-                () -> {
-                    if (!isOver) owner.arrived(this, sending);
-                });
+        back(() -> {
+            if (!isOver) owner.arrived(this, sending);
+        });
     }
 
     @Override

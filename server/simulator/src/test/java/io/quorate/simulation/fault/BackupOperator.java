@@ -55,12 +55,11 @@ public final class BackupOperator {
                         drain(POLLS_MAX);
                     } else {
                         save(_ -> true)
-                                .ifPresent(
-                                        isWhole ->
-                                                world.hit(
-                                                        isWhole
-                                                                ? Situation.BACKUP_WAS_WHOLE
-                                                                : Situation.BACKUP_WAS_TORN));
+                                .ifPresent(isWhole ->
+                                        world.hit(
+                                                isWhole
+                                                        ? Situation.BACKUP_WAS_WHOLE
+                                                        : Situation.BACKUP_WAS_TORN));
                         begin();
                     }
                 });
@@ -108,11 +107,10 @@ public final class BackupOperator {
     private static boolean isWhole(Map<GroupId, KeyValueMachine> states, TxnLedger ledger) {
         Map<GroupId, SnapshotContents> contents = new TreeMap<>();
         Map<GroupId, Long> indexes = new TreeMap<>();
-        states.forEach(
-                (group, state) -> {
-                    contents.put(group, SnapshotContents.of(state));
-                    indexes.put(group, state.applied().index());
-                });
+        states.forEach((group, state) -> {
+            contents.put(group, SnapshotContents.of(state));
+            indexes.put(group, state.applied().index());
+        });
         boolean isWhole = ledger.isWhole(indexes, states.get(GroupId.FIRST).directory().last());
         InvariantViolation.require(
                 isWhole == SnapshotContents.torn(contents).isEmpty(),

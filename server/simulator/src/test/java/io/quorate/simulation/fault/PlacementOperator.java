@@ -49,10 +49,8 @@ public final class PlacementOperator {
                 () -> {
                     cluster.leader()
                             .filter(SimulatedHost::isUp)
-                            .ifPresent(
-                                    leader ->
-                                            change(leader)
-                                                    .ifPresent(change -> ask(leader, change)));
+                            .ifPresent(leader ->
+                                    change(leader).ifPresent(change -> ask(leader, change)));
                     scheduleNext();
                 });
     }
@@ -91,17 +89,15 @@ public final class PlacementOperator {
             case 6, 7 -> earlier.isEmpty() ? Optional.empty() : Optional.of(any(earlier));
             default ->
                     location.placed()
-                            .map(
-                                    set ->
-                                            set.move().isPresent()
-                                                    ? new PlacementChange.CancelMove(
-                                                            group, set.moves())
-                                                    : new PlacementChange.BeginMove(
-                                                            group,
-                                                            set.moves(),
-                                                            Optional.of(any(set.nodes())),
-                                                            Optional.of(any(members.ids())),
-                                                            ReplicaMove.Reason.OPERATOR));
+                            .map(set ->
+                                    set.move().isPresent()
+                                            ? new PlacementChange.CancelMove(group, set.moves())
+                                            : new PlacementChange.BeginMove(
+                                                    group,
+                                                    set.moves(),
+                                                    Optional.of(any(set.nodes())),
+                                                    Optional.of(any(members.ids())),
+                                                    ReplicaMove.Reason.OPERATOR));
         };
     }
 

@@ -90,10 +90,8 @@ public final class WriteQuorumOperator {
         long holders =
                 voters.stream()
                         .map(cluster::host)
-                        .filter(
-                                host ->
-                                        host.isLost()
-                                                || world.invariants().holds(host.index(), chosen))
+                        .filter(host ->
+                                host.isLost() || world.invariants().holds(host.index(), chosen))
                         .count();
         InvariantViolation.require(
                 holders >= needed,

@@ -132,17 +132,16 @@ public final class ClientTableModel {
     /** All of them, as a state's rows have to say. */
     public Map<Long, StoredClient> all() {
         Map<Long, StoredClient> all = new TreeMap<>();
-        clients.forEach(
-                (id, known) ->
-                        all.put(
-                                id,
-                                new StoredClient(
-                                        known.registration.order(),
-                                        known.registration.ttlNanos(),
-                                        known.deadline,
-                                        known.last,
-                                        known.lowest,
-                                        new ArrayList<>(known.done.keySet()))));
+        clients.forEach((id, known) ->
+                all.put(
+                        id,
+                        new StoredClient(
+                                known.registration.order(),
+                                known.registration.ttlNanos(),
+                                known.deadline,
+                                known.last,
+                                known.lowest,
+                                new ArrayList<>(known.done.keySet()))));
         return all;
     }
 }

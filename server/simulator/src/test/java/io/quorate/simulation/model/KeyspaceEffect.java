@@ -77,9 +77,8 @@ final class KeyspaceEffect {
     /** Says what it comes to. */
     Outcome change(Command.Change change) {
         Outcome outcome = step(change);
-        changed.forEach(
-                (keyspace, keys) ->
-                        requireCapacity(spaces.get(keyspace), spaces.get(keyspace).with(keys)));
+        changed.forEach((keyspace, keys) ->
+                requireCapacity(spaces.get(keyspace), spaces.get(keyspace).with(keys)));
         return objection.isPresent() ? new Outcome.Refused(objection.get()) : outcome;
     }
 
@@ -122,11 +121,10 @@ final class KeyspaceEffect {
             case Command.Delete delete -> delete(delete);
             case Command.Txn txn -> {
                 if (!txn.compares().stream()
-                        .allMatch(
-                                compare ->
-                                        keys(compare.keys().keyspace())
-                                                .filter(keys -> holds(compare, keys))
-                                                .isPresent()))
+                        .allMatch(compare ->
+                                keys(compare.keys().keyspace())
+                                        .filter(keys -> holds(compare, keys))
+                                        .isPresent()))
                     yield new Outcome.Txn(revision(), Outcome.Branch.FAILURE, List.of());
                 List<Outcome> results = new ArrayList<>();
                 for (Operation each : txn.success()) {

@@ -196,9 +196,8 @@ public final class KeyspacesModel {
         var first = gone.pollFirstEntry();
         if (first == null) return;
         first.getValue()
-                .forEach(
-                        (key, held) ->
-                                leases.moved(new Keys.One(first.getKey(), key), held.lease(), 0));
+                .forEach((key, held) ->
+                        leases.moved(new Keys.One(first.getKey(), key), held.lease(), 0));
     }
 
     /**
@@ -253,11 +252,10 @@ public final class KeyspacesModel {
         }
         Map<Integer, Space> all = new TreeMap<>(now);
         effect.changed()
-                .forEach(
-                        (keyspace, keys) -> {
-                            attach(now.get(keyspace), keys);
-                            all.put(keyspace, now.get(keyspace).with(keys));
-                        });
+                .forEach((keyspace, keys) -> {
+                    attach(now.get(keyspace), keys);
+                    all.put(keyspace, now.get(keyspace).with(keys));
+                });
         become(effect.revision(), all);
         for (KeyspaceEffect.Made each : effect.made()) {
             changed(each.keyspace(), effect.revision(), each.key(), each.value());

@@ -199,12 +199,10 @@ public final class LeaseModel {
     /** All of them, as a state's rows have to say. */
     public Map<Long, StoredLease> all() {
         Map<Long, StoredLease> all = new TreeMap<>();
-        leases.forEach(
-                (id, known) ->
-                        all.put(
-                                id,
-                                new StoredLease(
-                                        known.ttl, known.deadline, new ArrayList<>(known.keys))));
+        leases.forEach((id, known) ->
+                all.put(
+                        id,
+                        new StoredLease(known.ttl, known.deadline, new ArrayList<>(known.keys))));
         return all;
     }
 }

@@ -74,10 +74,8 @@ public final class RightsModel {
         copy.version = version;
         copy.isEnabled = isEnabled;
         copy.lastUser = lastUser;
-        users.forEach(
-                (name, user) ->
-                        copy.users.put(
-                                name, new Account(user.caller(), new TreeSet<>(user.roles()))));
+        users.forEach((name, user) ->
+                copy.users.put(name, new Account(user.caller(), new TreeSet<>(user.roles()))));
         roles.forEach((name, grants) -> copy.roles.put(name, new ArrayList<>(grants)));
         for (List<Grant> grants : copy.roles.values())
             grants.removeIf(grant -> grant.keyspace() != 0 && !keyspaces.test(grant.keyspace()));
@@ -127,10 +125,8 @@ public final class RightsModel {
             case AccountChange.AddGrants(String role, List<Grant> grants) ->
                     roles.containsKey(role)
                             && grants.stream()
-                                    .allMatch(
-                                            its ->
-                                                    its.keyspace() == 0
-                                                            || isLive.test(its.keyspace()))
+                                    .allMatch(its ->
+                                            its.keyspace() == 0 || isLive.test(its.keyspace()))
                             && roles.get(role).addAll(grants);
             case AccountChange.RemoveGrants(String role, List<Grant> grants) ->
                     grantsOf(role).containsAll(grants) && roles.get(role).removeAll(grants);
@@ -202,15 +198,9 @@ public final class RightsModel {
         return isGranted(caller, new Need(Right.LOCK, need.keyspace(), name))
                 || (!name.equals(need.key())
                         && Stream.of(Right.READ, Right.WRITE)
-                                .flatMap(
-                                        right ->
-                                                keys.stream()
-                                                        .map(
-                                                                key ->
-                                                                        new Need(
-                                                                                right,
-                                                                                need.keyspace(),
-                                                                                key)))
+                                .flatMap(right ->
+                                        keys.stream()
+                                                .map(key -> new Need(right, need.keyspace(), key)))
                                 .allMatch(each -> isGranted(caller, each)));
     }
 

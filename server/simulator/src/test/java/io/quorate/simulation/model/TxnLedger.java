@@ -276,14 +276,12 @@ public final class TxnLedger {
                     entry.txn.parts().stream()
                             .filter(TxnPart::writes)
                             .map(TxnPart::group)
-                            .filter(
-                                    group ->
-                                            indexes.containsKey(group) || group.compareTo(last) > 0)
-                            .map(
-                                    group ->
-                                            entry.applied.containsKey(group)
-                                                    && entry.applied.get(group).index()
-                                                            <= indexes.getOrDefault(group, 0L))
+                            .filter(group ->
+                                    indexes.containsKey(group) || group.compareTo(last) > 0)
+                            .map(group ->
+                                    entry.applied.containsKey(group)
+                                            && entry.applied.get(group).index()
+                                                    <= indexes.getOrDefault(group, 0L))
                             .distinct()
                             .count();
             if (kinds > 1) return false;

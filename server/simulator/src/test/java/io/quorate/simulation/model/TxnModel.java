@@ -178,10 +178,8 @@ public final class TxnModel {
 
     private boolean isReleased(TxnId id) {
         return releases.getOrDefault(id.coordinator(), List.of()).stream()
-                .anyMatch(
-                        open ->
-                                id.number() <= open.through()
-                                        && !open.open().contains(id.number()));
+                .anyMatch(open ->
+                        id.number() <= open.through() && !open.open().contains(id.number()));
     }
 
     private void prepare(TxnId id, TxnPart part) {
@@ -330,10 +328,8 @@ public final class TxnModel {
     private boolean isLocked(Use use) {
         return prepared.values().stream()
                 .flatMap(part -> uses(part.txn()))
-                .anyMatch(
-                        held ->
-                                (held.isWrite() || use.isWrite())
-                                        && overlap(held.keys(), use.keys()));
+                .anyMatch(held ->
+                        (held.isWrite() || use.isWrite()) && overlap(held.keys(), use.keys()));
     }
 
     private static Stream<Use> uses(Operation operation) {

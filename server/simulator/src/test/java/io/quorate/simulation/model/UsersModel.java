@@ -134,10 +134,8 @@ public final class UsersModel {
         become(
                 id.index(),
                 ofVersion(copy.version())
-                        .keeping(
-                                keyspace ->
-                                        state.keyspaces().isLive(keyspace)
-                                                || named.contains(keyspace)));
+                        .keeping(keyspace ->
+                                state.keyspaces().isLive(keyspace) || named.contains(keyspace)));
     }
 
     private void become(long index, RightsModel rights) {

@@ -136,14 +136,12 @@ public final class SimulatedGroupHost {
     /** As on a real node, only a settled replica serves a placed group. */
     Optional<Failure> whyNotServe(GroupId group) {
         return find(group)
-                .filter(
-                        its ->
-                                steward.directory().replicasOf(group).isPresent()
-                                        && !steward.directory()
-                                                .replicasOf(group)
-                                                .orElseThrow()
-                                                .isServedBy(
-                                                        its.id(), its.engine().view().members()))
+                .filter(its ->
+                        steward.directory().replicasOf(group).isPresent()
+                                && !steward.directory()
+                                        .replicasOf(group)
+                                        .orElseThrow()
+                                        .isServedBy(its.id(), its.engine().view().members()))
                 .map(_ -> new Failure.NotLeader(Optional.empty()));
     }
 
@@ -338,11 +336,8 @@ public final class SimulatedGroupHost {
                                         route,
                                         host.promoted()
                                                 .map(PromotionCheck::epoch)
-                                                .filter(
-                                                        _ ->
-                                                                roster().sites()
-                                                                        .firstEpoch()
-                                                                        .isPresent())
+                                                .filter(_ ->
+                                                        roster().sites().firstEpoch().isPresent())
                                                 .orElse(0L))))
                     throw new IOException("the store takes no writes");
                 Members first = route.firstMembers(replica.id(), host.firstMembers());

@@ -65,11 +65,9 @@ record SimulatedPlacementHost(SimulatedProcess process, SimulatedGroups groups)
         Map<Long, Vote> votes = new TreeMap<>();
         state.txns()
                 .parts()
-                .forEach(
-                        (id, part) -> {
-                            if (id.coordinator().equals(reader))
-                                votes.put(id.number(), Vote.of(part));
-                        });
+                .forEach((id, part) -> {
+                    if (id.coordinator().equals(reader)) votes.put(id.number(), Vote.of(part));
+                });
         InvariantViolation.require(
                 view.index() == state.applied().index()
                         && view.votes().equals(votes)

@@ -137,12 +137,9 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
                         .filter(replica -> replica.id().replicaNumber() != its.to())
                         .isPresent()) world.hit(Situation.MESSAGE_FOR_ANOTHER_REPLICA);
         // A member may answer for a ring that it does not hold, and a fault may strike then.
-        guard(
-                () ->
-                        hosting.forPeers()
-                                .post(
-                                        heard.group(),
-                                        new ReplicaInput.FromPeer(peer, heard.message())));
+        guard(() ->
+                hosting.forPeers()
+                        .post(heard.group(), new ReplicaInput.FromPeer(peer, heard.message())));
         passSoon();
     }
 
@@ -177,11 +174,10 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
     void request(GroupId group, ReplicaInput.Request asked) {
         ReplicaInput.Request request =
                 host.isWitness() ? host.removalCheck().observe(group, asked) : asked;
-        guard(
-                () ->
-                        entrance.whyNotServe()
-                                .or(() -> hosting.whyNotServe(group))
-                                .ifPresentOrElse(request::refuse, () -> post(group, request)));
+        guard(() ->
+                entrance.whyNotServe()
+                        .or(() -> hosting.whyNotServe(group))
+                        .ifPresentOrElse(request::refuse, () -> post(group, request)));
     }
 
     /** An operator asks for the promotion of this node's site. */

@@ -67,12 +67,11 @@ public final class SimulatedStateDirectories {
 
     /** The digest that the next process will find is another; its rows are what they were. */
     public void corruptDigest() {
-        live.ifPresent(
-                shelf -> {
-                    corruptRow(shelf, ColumnFamily.META);
-                    var other = new Digest(random.nextLong(), random.nextLong());
-                    ((MemoryStore) shelf.live()).corrupt(ColumnFamily.META, DIGEST, other.encode());
-                });
+        live.ifPresent(shelf -> {
+            corruptRow(shelf, ColumnFamily.META);
+            var other = new Digest(random.nextLong(), random.nextLong());
+            ((MemoryStore) shelf.live()).corrupt(ColumnFamily.META, DIGEST, other.encode());
+        });
     }
 
     /** The next process will find a wrong state that matches its digest, so no scrub notices. */

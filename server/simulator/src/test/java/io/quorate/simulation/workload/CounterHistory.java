@@ -81,22 +81,17 @@ public final class CounterHistory {
 
     /** All has settled: each counter stands where the puts that took effect have brought it. */
     public void settled(StateModel state, CoverageCounts counts) {
-        puts.forEach(
-                (key, its) -> {
-                    long counted = its.stream().filter(put -> put.tookEffectAt > 0).count();
-                    long sum =
-                            state.keys()
-                                    .at(key, state.revision())
-                                    .map(WrittenValues::sum)
-                                    .orElse(0L);
-                    InvariantViolation.require(
-                            sum == counted,
-                            "%s stands at %d, and was added to %d times",
-                            key,
-                            sum,
-                            counted);
-                    for (Operation put : its) saw(put, counts);
-                });
+        puts.forEach((key, its) -> {
+            long counted = its.stream().filter(put -> put.tookEffectAt > 0).count();
+            long sum = state.keys().at(key, state.revision()).map(WrittenValues::sum).orElse(0L);
+            InvariantViolation.require(
+                    sum == counted,
+                    "%s stands at %d, and was added to %d times",
+                    key,
+                    sum,
+                    counted);
+            for (Operation put : its) saw(put, counts);
+        });
     }
 
     private static void saw(Operation put, CoverageCounts counts) {

@@ -94,12 +94,11 @@ public final class CrossGroupWorkload {
                 group.id(),
                 met);
         var probe =
-                new PositionProbe(
-                        response ->
-                                new ReplicaInput.ReadSession(
-                                        new Floor(group.world().history().gap().epoch(), demand),
-                                        TIMEOUT_NANOS,
-                                        response));
+                new PositionProbe(response ->
+                        new ReplicaInput.ReadSession(
+                                new Floor(group.world().history().gap().epoch(), demand),
+                                TIMEOUT_NANOS,
+                                response));
         client(group)
                 .send(
                         CallKind.LOCAL_READ,

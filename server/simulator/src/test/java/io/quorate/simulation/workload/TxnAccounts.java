@@ -61,14 +61,13 @@ final class TxnAccounts {
     /** A transaction has read all accounts of some groups. */
     void requireSums(Map<GroupId, Map<Bytes, Bytes>> found) {
         sums(found)
-                .forEach(
-                        (pair, sum) ->
-                                InvariantViolation.require(
-                                        sum == restored.getOrDefault(pair, 0L).longValue(),
-                                        "the accounts of %s have the sum %d: %s",
-                                        pair,
-                                        sum,
-                                        found));
+                .forEach((pair, sum) ->
+                        InvariantViolation.require(
+                                sum == restored.getOrDefault(pair, 0L).longValue(),
+                                "the accounts of %s have the sum %d: %s",
+                                pair,
+                                sum,
+                                found));
     }
 
     private static Map<List<GroupId>, Long> sums(Map<GroupId, Map<Bytes, Bytes>> found) {

@@ -35,11 +35,10 @@ record TxnKeyspace(SimulatedGroup group, int number) {
         for (SimulatedGroup group : groups.all()) {
             StateModel state = group.world().history().state();
             state.keyspaces().at(state.revision()).values().stream()
-                    .filter(
-                            space ->
-                                    group.id().isFirst()
-                                            ? space.name().equals(NAME)
-                                            : space.id() == group.keyspace())
+                    .filter(space ->
+                            group.id().isFirst()
+                                    ? space.name().equals(NAME)
+                                    : space.id() == group.keyspace())
                     .forEach(space -> all.add(new TxnKeyspace(group, space.id())));
         }
         return all;
@@ -57,10 +56,9 @@ record TxnKeyspace(SimulatedGroup group, int number) {
                 .at(state.revision())
                 .get(number)
                 .keys()
-                .forEach(
-                        (key, held) -> {
-                            if (key.startsWith(Bytes.utf8(prefix))) found.put(key, held.value());
-                        });
+                .forEach((key, held) -> {
+                    if (key.startsWith(Bytes.utf8(prefix))) found.put(key, held.value());
+                });
         return found;
     }
 
@@ -97,12 +95,10 @@ record TxnKeyspace(SimulatedGroup group, int number) {
 
     Compare unchanged(String key) {
         return value(key)
-                .map(
-                        now ->
-                                new Compare(
-                                        key(key),
-                                        new Compare.Test.Value(
-                                                Compare.Relation.EQUAL, Bytes.utf8(now))))
+                .map(now ->
+                        new Compare(
+                                key(key),
+                                new Compare.Test.Value(Compare.Relation.EQUAL, Bytes.utf8(now))))
                 .orElseGet(() -> absent(key(key)));
     }
 

@@ -184,9 +184,8 @@ public final class TxnWorkload {
 
     private void audit(TxnCaller caller, List<TxnKeyspace> some) {
         Map<TxnKeyspace, Command.Txn> parts = parts(some);
-        parts.forEach(
-                (its, part) ->
-                        part.success().add(TxnKeyspace.read(its.folder(TxnAccounts.FOLDER))));
+        parts.forEach((its, part) ->
+                part.success().add(TxnKeyspace.read(its.folder(TxnAccounts.FOLDER))));
         send(
                 caller,
                 parts,
@@ -302,10 +301,9 @@ public final class TxnWorkload {
                 invoked(
                         caller,
                         lists.stream()
-                                .<Invocation>map(
-                                        list ->
-                                                new Invocation.ReadList(
-                                                        name(keyspace, list), Level.LINEARIZABLE))
+                                .<Invocation>map(list ->
+                                        new Invocation.ReadList(
+                                                name(keyspace, list), Level.LINEARIZABLE))
                                 .toList());
         caller.in(keyspace.group())
                 .send(
@@ -335,20 +333,18 @@ public final class TxnWorkload {
     /** Only the reference model judges these. */
     private void mix(TxnCaller caller, List<TxnKeyspace> some) {
         Map<TxnKeyspace, Command.Txn> parts = parts(some);
-        parts.forEach(
-                (its, part) -> {
-                    if (random.nextInt(4) == 0)
-                        part.compares().add(TxnKeyspace.absent(its.folder("m")));
-                    if (random.nextBoolean()) part.compares().add(its.unchanged(mixedKey()));
-                    if (random.nextBoolean())
-                        part.success()
-                                .add(
-                                        TxnKeyspace.read(
-                                                random.nextBoolean()
-                                                        ? its.folder("m")
-                                                        : its.key(mixedKey())));
-                    if (random.nextBoolean()) part.success().add(change(its));
-                });
+        parts.forEach((its, part) -> {
+            if (random.nextInt(4) == 0) part.compares().add(TxnKeyspace.absent(its.folder("m")));
+            if (random.nextBoolean()) part.compares().add(its.unchanged(mixedKey()));
+            if (random.nextBoolean())
+                part.success()
+                        .add(
+                                TxnKeyspace.read(
+                                        random.nextBoolean()
+                                                ? its.folder("m")
+                                                : its.key(mixedKey())));
+            if (random.nextBoolean()) part.success().add(change(its));
+        });
         send(caller, parts, _ -> {}, _ -> {});
     }
 
@@ -390,11 +386,9 @@ public final class TxnWorkload {
         Map<GroupId, Map<Bytes, Bytes>> found = new TreeMap<>();
         for (TxnKeyspace keyspace : TxnKeyspace.all(groups))
             states.apply(keyspace.group().id())
-                    .ifPresent(
-                            state ->
-                                    found.put(
-                                            keyspace.group().id(),
-                                            keyspace.in(state, TxnAccounts.FOLDER)));
+                    .ifPresent(state ->
+                            found.put(
+                                    keyspace.group().id(), keyspace.in(state, TxnAccounts.FOLDER)));
         accounts.requireSums(found);
     }
 }

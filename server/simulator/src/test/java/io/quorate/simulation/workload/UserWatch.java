@@ -87,11 +87,10 @@ final class UserWatch implements ReadCallback, WatchSink {
         from = Math.max(1, state.revision() + 1 - random.nextInt(PAST_REVISIONS_MAX));
         replica.watches()
                 .open(WatchSelector.allOf(span()), from, PROGRESS_NANOS, this)
-                .ifPresent(
-                        opened -> {
-                            id = opened;
-                            signalAfter(LIFE_NANOS, () -> new WatchSignal.Closed(id));
-                        });
+                .ifPresent(opened -> {
+                    id = opened;
+                    signalAfter(LIFE_NANOS, () -> new WatchSignal.Closed(id));
+                });
     }
 
     private KeySpan span() {
@@ -172,20 +171,17 @@ final class UserWatch implements ReadCallback, WatchSink {
                 periods().stream()
                         .filter(period -> !isAllowed(period))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new InvariantViolation(
-                                                this + " is ended, and never lost its right"));
+                        .orElseThrow(() ->
+                                new InvariantViolation(
+                                        this + " is ended, and never lost its right"));
         if (hasInstalledSnapshot()) {
             world.hit(Situation.WATCH_DENIED_AFTER_A_SNAPSHOT);
             return;
         }
         List<Change> before =
                 world.history().state().changes(keys.keyspace()).stream()
-                        .filter(
-                                change ->
-                                        change.revision() >= from
-                                                && change.revision() <= denial.revision())
+                        .filter(change ->
+                                change.revision() >= from && change.revision() <= denial.revision())
                         .filter(change -> isWatched(Bytes.utf8(change.key())))
                         .toList();
         InvariantViolation.require(

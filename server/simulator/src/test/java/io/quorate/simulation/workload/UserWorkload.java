@@ -145,14 +145,13 @@ public final class UserWorkload {
     private void watch() {
         SimulatedGroup group = commands.any(groups.all());
         keyspace(group)
-                .ifPresent(
-                        keyspace ->
-                                new UserWatch(
-                                                group.world(),
-                                                cluster.anyHost(random),
-                                                commands.caller(rights()),
-                                                commands.keys(keyspace),
-                                                random.split())
-                                        .begin());
+                .ifPresent(keyspace ->
+                        new UserWatch(
+                                        group.world(),
+                                        cluster.anyHost(random),
+                                        commands.caller(rights()),
+                                        commands.keys(keyspace),
+                                        random.split())
+                                .begin());
     }
 }

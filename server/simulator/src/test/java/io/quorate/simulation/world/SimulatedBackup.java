@@ -68,11 +68,10 @@ public record SimulatedBackup(
             GroupId id = home.group();
             Optional<SimulatedHost> source =
                     cluster.shuffled(random).stream()
-                            .filter(
-                                    host ->
-                                            home.ring().isEmpty()
-                                                    ? isHealthy(host, id)
-                                                    : groups.ring(id).node(host).givesSnapshots())
+                            .filter(host ->
+                                    home.ring().isEmpty()
+                                            ? isHealthy(host, id)
+                                            : groups.ring(id).node(host).givesSnapshots())
                             .findFirst();
             if (source.isEmpty()) return Optional.empty();
             sources.put(id, source.get());
@@ -150,14 +149,13 @@ public record SimulatedBackup(
             storage.losePower();
             directories.add(restored.directory());
             restored.bases()
-                    .forEach(
-                            (group, base) ->
-                                    InvariantViolation.require(
-                                            bases.computeIfAbsent(group, _ -> base).equals(base),
-                                            "%s restores %s to %s",
-                                            host.id(),
-                                            group,
-                                            base));
+                    .forEach((group, base) ->
+                            InvariantViolation.require(
+                                    bases.computeIfAbsent(group, _ -> base).equals(base),
+                                    "%s restores %s to %s",
+                                    host.id(),
+                                    group,
+                                    base));
         }
         InvariantViolation.require(
                 directories.size() == 1, "restored members begin with %s", directories);

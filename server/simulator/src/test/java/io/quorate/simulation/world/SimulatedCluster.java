@@ -147,11 +147,10 @@ public final class SimulatedCluster {
                 && !firstMembers.isOnlyVoter(lost.id())
                 && second < first.size() - 1
                 && first.stream()
-                        .allMatch(
-                                host ->
-                                        host.ties().isSecond()
-                                                || host.ties().footing()
-                                                        instanceof DataDirStatus.Confirmed);
+                        .allMatch(host ->
+                                host.ties().isSecond()
+                                        || host.ties().footing()
+                                                instanceof DataDirStatus.Confirmed);
     }
 
     /** What an operator asked for and nobody has answered. */

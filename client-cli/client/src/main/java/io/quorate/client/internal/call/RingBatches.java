@@ -39,11 +39,10 @@ public final class RingBatches {
         if (open != null && !open.isFull()) return open;
         var next = new RingBatch(core.loop, this, key.link());
         gathering.put(key, next);
-        core.loop.executeLater(
-                () -> {
-                    gathering.remove(key, next);
-                    Context.ROOT.run(next::send);
-                });
+        core.loop.executeLater(() -> {
+            gathering.remove(key, next);
+            Context.ROOT.run(next::send);
+        });
         return next;
     }
 }

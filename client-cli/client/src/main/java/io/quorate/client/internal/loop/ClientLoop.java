@@ -102,13 +102,12 @@ public final class ClientLoop {
     /** Runs a last task on the event loop, waits for it, and then stops the threads. */
     public void shutDown(Runnable last) {
         var done = new CountDownLatch(1);
-        execute(
-                () -> {
-                    last.run();
-                    // The user may shut the executor down next, and wait for the last stages.
-                    userExecutor.ifPresentOrElse(
-                            chosen -> chosen.afterHandOver(done::countDown), done::countDown);
-                });
+        execute(() -> {
+            last.run();
+            // The user may shut the executor down next, and wait for the last stages.
+            userExecutor.ifPresentOrElse(
+                    chosen -> chosen.afterHandOver(done::countDown), done::countDown);
+        });
         try {
             if (!isOnLoop()) done.await(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {

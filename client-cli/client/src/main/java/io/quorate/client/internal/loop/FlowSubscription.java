@@ -48,11 +48,10 @@ public final class FlowSubscription<T> implements Flow.Subscription {
     }
 
     public void begin() {
-        serial.execute(
-                () -> {
-                    source.begin();
-                    signal(() -> subscriber.onSubscribe(this));
-                });
+        serial.execute(() -> {
+            source.begin();
+            signal(() -> subscriber.onSubscribe(this));
+        });
     }
 
     /** Whether the subscriber has taken all items, and has requested more. */
@@ -63,11 +62,10 @@ public final class FlowSubscription<T> implements Flow.Subscription {
     /** Queues an item from the source for delivery. */
     public void arrived(T item) {
         waiting.add(item);
-        serial.execute(
-                () -> {
-                    isRequesting = false;
-                    deliver();
-                });
+        serial.execute(() -> {
+            isRequesting = false;
+            deliver();
+        });
     }
 
     /** Signals {@code onComplete} once the queued items are delivered. */

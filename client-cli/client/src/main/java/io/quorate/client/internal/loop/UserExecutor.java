@@ -35,11 +35,10 @@ final class UserExecutor implements Executor {
     private void submit(Runnable task) {
         Thread caller = Thread.currentThread();
         try {
-            chosen.execute(
-                    () -> {
-                        if (Thread.currentThread().equals(caller)) fallback.execute(task);
-                        else task.run();
-                    });
+            chosen.execute(() -> {
+                if (Thread.currentThread().equals(caller)) fallback.execute(task);
+                else task.run();
+            });
         } catch (RuntimeException | Error refused) {
             fallback.execute(task);
         }

@@ -114,11 +114,10 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         if (isOver.getAndSet(true)) return;
         Status why =
                 Status.INTERNAL.withDescription("an interceptor threw " + thrown).withCause(thrown);
-        loop.execute(
-                () -> {
-                    onWire.ifPresent(Link::cancel);
-                    listener.onClose(why, new Metadata());
-                });
+        loop.execute(() -> {
+            onWire.ifPresent(Link::cancel);
+            listener.onClose(why, new Metadata());
+        });
     }
 
     /** A listener that drops all events once the call has ended. */

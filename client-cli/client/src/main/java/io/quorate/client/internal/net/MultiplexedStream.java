@@ -122,11 +122,10 @@ final class MultiplexedStream extends ClientCall.Listener<MultiplexResponse> {
         requestBytes += frame.getSerializedSize();
         if (isFlushDue) return;
         isFlushDue = true;
-        multiplexer.loop.executeLater(
-                () -> {
-                    isFlushDue = false;
-                    flush();
-                });
+        multiplexer.loop.executeLater(() -> {
+            isFlushDue = false;
+            flush();
+        });
     }
 
     private void flush() {

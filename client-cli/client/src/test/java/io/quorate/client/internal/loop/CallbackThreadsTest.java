@@ -20,11 +20,10 @@ final class CallbackThreadsTest {
 
     private CountDownLatch blocked() {
         var begun = new CountDownLatch(1);
-        threads.execute(
-                () -> {
-                    begun.countDown();
-                    await(release);
-                });
+        threads.execute(() -> {
+            begun.countDown();
+            await(release);
+        });
         return begun;
     }
 

@@ -151,12 +151,11 @@ final class MultiplexerTest {
     @Test
     void theBatchesOfOneTaskAndOneCredentialShareAMessage() {
         probeIsAnswered();
-        onLoop(
-                () -> {
-                    sendBatch(1, "a");
-                    sendBatch(2, "a");
-                    sendBatch(3, "b");
-                });
+        onLoop(() -> {
+            sendBatch(1, "a");
+            sendBatch(2, "a");
+            sendBatch(3, "b");
+        });
         assertEquals(List.of("Multiplex", "Multiplex"), methods());
         assertEquals(
                 List.of(4, 2),

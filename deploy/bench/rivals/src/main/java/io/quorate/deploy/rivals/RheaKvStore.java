@@ -117,10 +117,9 @@ public final class RheaKvStore {
     }
 
     private static Target target(IntFunction<CompletableFuture<?>> request) {
-        return new LockedTarget(
-                (key, end) -> {
-                    var _ = request.apply(key).whenComplete((_, why) -> end.accept(kindOf(why)));
-                });
+        return new LockedTarget((key, end) -> {
+            var _ = request.apply(key).whenComplete((_, why) -> end.accept(kindOf(why)));
+        });
     }
 
     private static Optional<String> kindOf(Throwable failureOrNull) {

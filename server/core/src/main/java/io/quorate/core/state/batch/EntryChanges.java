@@ -198,12 +198,11 @@ public final class EntryChanges {
 
     /** Adds to the batch the removal of each row that was passed to {@link #drop}. */
     public void commitDropped(StoreBatch batch) {
-        dropped.forEach(
-                (row, live) -> {
-                    batchChanges.set(row, Optional.empty());
-                    if (live.isStub()) batch.delete(ColumnFamily.VALUES, live.valueKey());
-                    listener.dropped(row, live);
-                });
+        dropped.forEach((row, live) -> {
+            batchChanges.set(row, Optional.empty());
+            if (live.isStub()) batch.delete(ColumnFamily.VALUES, live.valueKey());
+            listener.dropped(row, live);
+        });
     }
 
     /** Adds the changes to the batch, and keeps nothing of the versions that they supersede. */

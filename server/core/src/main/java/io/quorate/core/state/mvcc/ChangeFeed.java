@@ -111,10 +111,9 @@ final class ChangeFeed {
         boolean isDelete = !superseded.isEmpty() && VersionRow.headOf(superseded).deleted();
         List<Share> wanting = new ArrayList<>();
         open.find(row, wanting::add);
-        wanting.removeIf(
-                share ->
-                        change.compareTo(share.reader.from()) < 0
-                                || !share.reader.filter().matches(row, isDelete));
+        wanting.removeIf(share ->
+                change.compareTo(share.reader.from()) < 0
+                        || !share.reader.filter().matches(row, isDelete));
         if (wanting.isEmpty()) return;
         boolean wantsPrevious =
                 wanting.stream().anyMatch(share -> share.reader.filter().previous() == WANTED);

@@ -121,11 +121,10 @@ public abstract class ExpiringTable<R extends ExpiringTable.Row> implements Stat
 
     @Override
     public void commit() {
-        changed.forEach(
-                (id, record) -> {
-                    if (record.isEmpty()) committed.remove(id);
-                    else committed.put(id, record.get());
-                });
+        changed.forEach((id, record) -> {
+            if (record.isEmpty()) committed.remove(id);
+            else committed.put(id, record.get());
+        });
         changed.clear();
     }
 }

@@ -111,12 +111,11 @@ public final class HistoryHoldTable extends SingleRowTable<List<HistoryHoldTable
                 row,
                 "the holds on history",
                 from ->
-                        from.list(
-                                () ->
-                                        new Hold(
-                                                from.fixedLong(),
-                                                from.varint(),
-                                                from.varint(),
-                                                from.varint())));
+                        from.list(() ->
+                                new Hold(
+                                        from.fixedLong(),
+                                        from.varint(),
+                                        from.varint(),
+                                        from.varint())));
     }
 }

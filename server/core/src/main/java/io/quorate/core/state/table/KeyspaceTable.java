@@ -399,20 +399,18 @@ public final class KeyspaceTable implements StateTable {
     public void commit() {
         history.commit();
         List<Integer> gone = new ArrayList<>();
-        changed.forEach(
-                (id, keyspace) -> {
-                    Keyspace before = keyspaces.remove(id);
-                    boolean wasLive = before != null && before.isLive();
-                    deleted.remove(id);
-                    if (keyspace.isEmpty()) whenRefused.remove(id);
-                    keyspace.ifPresent(this::set);
-                    if (wasLive && keyspace.filter(Keyspace::isLive).isEmpty()) gone.add(id);
-                });
-        changedNames.forEach(
-                (name, id) -> {
-                    if (id.isPresent()) names.put(name, id.get());
-                    else names.remove(name);
-                });
+        changed.forEach((id, keyspace) -> {
+            Keyspace before = keyspaces.remove(id);
+            boolean wasLive = before != null && before.isLive();
+            deleted.remove(id);
+            if (keyspace.isEmpty()) whenRefused.remove(id);
+            keyspace.ifPresent(this::set);
+            if (wasLive && keyspace.filter(Keyspace::isLive).isEmpty()) gone.add(id);
+        });
+        changedNames.forEach((name, id) -> {
+            if (id.isPresent()) names.put(name, id.get());
+            else names.remove(name);
+        });
         last = pendingLast;
         lastDeleted = gone;
         begin();

@@ -329,13 +329,12 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     @Override
     public void write(StoreBatch batch) {
         super.write(batch);
-        attachments.forEach(
-                (row, attachment) -> {
-                    switch (attachment) {
-                        case MADE -> batch.put(ColumnFamily.META, row, Bytes.EMPTY);
-                        case ENDED -> batch.delete(ColumnFamily.META, row);
-                    }
-                });
+        attachments.forEach((row, attachment) -> {
+            switch (attachment) {
+                case MADE -> batch.put(ColumnFamily.META, row, Bytes.EMPTY);
+                case ENDED -> batch.delete(ColumnFamily.META, row);
+            }
+        });
     }
 
     @Override

@@ -132,10 +132,8 @@ public final class TxnTable {
     public boolean isRepeat(Command command) {
         return command.withoutUser() instanceof Command.Once once
                 && coordinated.values().stream()
-                        .anyMatch(
-                                txn ->
-                                        txn.client() == once.client()
-                                                && txn.sequence() == once.sequence());
+                        .anyMatch(txn ->
+                                txn.client() == once.client() && txn.sequence() == once.sequence());
     }
 
     /** Whether a linearizable read must wait, because a transaction has write-locked a key. */

@@ -42,10 +42,9 @@ class IntervalTreeTest {
     private static void compare(
             IntervalTree<Long> found, TreeMap<Long, KeySpan> all, Bytes row, String where) {
         List<Long> expected = new ArrayList<>();
-        all.forEach(
-                (number, span) -> {
-                    if (span.contains(row)) expected.add(number);
-                });
+        all.forEach((number, span) -> {
+            if (span.contains(row)) expected.add(number);
+        });
         List<Long> given = new ArrayList<>();
         found.find(row, given::add);
         given.sort(Long::compare);

@@ -45,12 +45,9 @@ class KeyCounterTest {
     private void put(int first, int count, int stride) {
         List<Operation> puts =
                 IntStream.range(0, count)
-                        .<Operation>mapToObj(
-                                i ->
-                                        new Command.Put(
-                                                Keyspaces.DEFAULT,
-                                                key(first + i * stride),
-                                                Bytes.EMPTY))
+                        .<Operation>mapToObj(i ->
+                                new Command.Put(
+                                        Keyspaces.DEFAULT, key(first + i * stride), Bytes.EMPTY))
                         .toList();
         apply(new Command.Txn(List.of(), puts, List.of()));
     }

@@ -217,13 +217,11 @@ final class CausalOracle implements RingObserver {
         for (Sibling value : removed.values()) {
             assertTrue(
                     removed.values().stream()
-                            .anyMatch(
-                                    it ->
-                                            it.isExpiredAt(now)
-                                                    && (it.equals(value)
-                                                            || (!keepsSiblings()
-                                                                    && it.stamp()
-                                                                            >= value.stamp()))),
+                            .anyMatch(it ->
+                                    it.isExpiredAt(now)
+                                            && (it.equals(value)
+                                                    || (!keepsSiblings()
+                                                            && it.stamp() >= value.stamp()))),
                     () -> value + " expires early, at " + now);
         }
         return removed;

@@ -125,11 +125,10 @@ final class DataTypeClients {
                     if (reply instanceof RingReply.Found found) {
                         List<String> shown =
                                 found.items().getFirst().values().stream()
-                                        .map(
-                                                it ->
-                                                        new String(
-                                                                it.value().orElseThrow().toArray(),
-                                                                StandardCharsets.UTF_8))
+                                        .map(it ->
+                                                new String(
+                                                        it.value().orElseThrow().toArray(),
+                                                        StandardCharsets.UTF_8))
                                         .toList();
                         history.add(
                                 new Access(
@@ -263,16 +262,11 @@ final class DataTypeClients {
             boolean stays =
                     writes.stream()
                             .filter(add -> add.access.kind() == Access.Kind.PUT)
-                            .anyMatch(
-                                    add ->
-                                            writes.stream()
-                                                    .noneMatch(
-                                                            it ->
-                                                                    it.access.kind()
-                                                                                    == Access.Kind
-                                                                                            .DELETE
-                                                                            && it.context.covers(
-                                                                                    add.dot)));
+                            .anyMatch(add ->
+                                    writes.stream()
+                                            .noneMatch(it ->
+                                                    it.access.kind() == Access.Kind.DELETE
+                                                            && it.context.covers(add.dot)));
             assertEquals(stays, read.seen().contains(element), () -> read + " after " + writes);
         }
     }

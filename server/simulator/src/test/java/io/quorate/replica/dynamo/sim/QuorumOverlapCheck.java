@@ -64,10 +64,9 @@ final class QuorumOverlapCheck {
             if (write.hasDefaultQuorum && lacking >= cluster.ring.settings().r()) {
                 long readers =
                         serving.stream()
-                                .filter(
-                                        it ->
-                                                cluster.ring.readers().contains(it.id)
-                                                        && !oracle.hasSynced(it, write))
+                                .filter(it ->
+                                        cluster.ring.readers().contains(it.id)
+                                                && !oracle.hasSynced(it, write))
                                 .count();
                 assertTrue(
                         readers < cluster.ring.settings().r(),
