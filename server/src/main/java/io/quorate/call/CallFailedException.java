@@ -29,6 +29,11 @@ public final class CallFailedException extends RuntimeException {
         return code() == Status.Code.UNAUTHENTICATED || code() == Status.Code.PERMISSION_DENIED;
     }
 
+    /** Whether the member lacks the method or the feature, as an older release may. */
+    public boolean isUnimplemented() {
+        return code() == Status.Code.UNIMPLEMENTED;
+    }
+
     private Status.Code code() {
         return Status.fromThrowable(getCause()).getCode();
     }

@@ -4,6 +4,7 @@ import io.quorate.adapter.http.AccessRefusal;
 import io.quorate.api.console.InternalClient;
 import io.quorate.api.console.MemberMeasurements;
 import io.quorate.api.console.MemberStatus.Peer;
+import io.quorate.call.CallFailedException;
 import io.quorate.call.RecentLoad;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
@@ -67,10 +68,15 @@ record ClusterStats(InternalClient client, NodeId self, Directory directory) {
                         said.id().equals(id)
                                 ? new Report(id, Optional.of(said), "")
                                 : Report.missing(id, said.id() + " answers at its address"))
-                .exceptionally(failure ->
-                        Report.missing(
-                                id, String.valueOf(AccessRefusal.unwrap(failure).getMessage())))
+                .exceptionally(
+                        failure -> Report.missing(id, describe(AccessRefusal.unwrap(failure))))
                 .toCompletableFuture();
+    }
+
+    private static String describe(Throwable failure) {
+        return failure instanceof CallFailedException call && call.isUnimplemented()
+                ? "it runs an older release"
+                : String.valueOf(failure.getMessage());
     }
 
     /** Writes a group or a ring. A group on all members has no list of replicas. */
