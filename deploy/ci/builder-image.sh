@@ -1,23 +1,17 @@
 #!/usr/bin/env bash
 # Makes the builder image where no registry is reached, under the tag that the Dockerfile asks for or
-# the one given. It is the base image with this machine's JDK 25, Maven and local repository. After an
+# the one given. It is the base image with this machine's Maven, its JDK and its local repository. After an
 # `mvn package` here, a build in it has nothing to download.
 set -euo pipefail
 
 tag=${1:-maven:3.10-eclipse-temurin-25}
 base=${QUORATE_BASE:-debian:bookworm-slim}
 
-jdk=
-for home in "${JAVA_HOME-}" /usr/lib/jvm/* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/*; do
-    if grep -Eqs '^JAVA_VERSION="25[".]' "$home/release" && [[ -x $home/bin/javac ]]; then
-        jdk=$home
-        break
-    fi
-done
-if [[ -z $jdk ]] || ! command -v mvn >/dev/null; then
+if ! command -v mvn >/dev/null; then
     echo "The builder image needs a JDK 25 and Maven on this machine." >&2
     exit 1
 fi
+jdk=$(mvn --version | sed -n 's/^Java version: .*runtime: //p')
 maven=$(dirname -- "$(dirname -- "$(readlink -f -- "$(command -v mvn)")")")
 
 context=$(mktemp -d)

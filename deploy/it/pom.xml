@@ -156,7 +156,7 @@
         <executions>
           <!-- ReleasedDistribution compiles the releases, whose messages are their own. -->
           <execution>
-            <id>fetch-protoc</id>
+            <id>fetch-for-releases</id>
             <phase>pre-integration-test</phase>
             <goals>
               <goal>copy</goal>

@@ -232,7 +232,7 @@ class RingFeaturesIT {
         kvctl(0, "keyspace alter pair --replicas n1,n2 --wait");
         Eventually.holds(() ->
                 assertEquals(
-                        "pair: from n2 to n4\n" + "Nothing was changed. To go on, add --apply.\n",
+                        "pair: from n2 to n4\nNothing was changed. To go on, add --apply.\n",
                         kvctl(0, "keyspace rebalance").text()));
         Eventually.holds(() -> assertEquals(List.of("n1", "n2"), ring("pair").replicas()));
         kvctl(0, "keyspace rebalance --apply");

@@ -59,7 +59,7 @@ final class RollingRestart extends Scenario {
             gaps.forEach((role, all) -> {
                 var millis = Samples.of(all, Double::doubleValue);
                 print(
-                        "%d of a %s: without a write for %.1f ms (median)," + " %.1f ms (longest)",
+                        "%d of a %s: without a write for %.1f ms (median), %.1f ms (longest)",
                         all.size(), role, millis.middle(), millis.max());
             });
             check(clients.failed() == 0, String.join("\n", clients.failures()));
