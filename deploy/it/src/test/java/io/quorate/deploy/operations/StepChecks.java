@@ -82,6 +82,7 @@ final class StepChecks implements AutoCloseable {
     private void fromInside() {
         faultyMember().ifPresent(member -> Eventually.holds(() -> causeInHealth(member)));
         Eventually.holds(this::console);
+        if (OperatedMember.isThisBuild()) Eventually.holds(this::consoleStatistics);
     }
 
     private Optional<OperatedMember> faultyMember() {
@@ -254,6 +255,29 @@ final class StepChecks implements AutoCloseable {
                     replicas.size() == ConsistencyModel.COPIES
                             && cluster.ids().containsAll(replicas),
                     () -> "a ring in the console: " + ring);
+        }
+    }
+
+    /** The console's statistics show a problem on the member that has it, and on no other. */
+    private void consoleStatistics() {
+        OperatedMember asked = healthyMember();
+        PageReader.Page page = http.get(asked, "/console/stats");
+        assertEquals(200, page.status(), () -> "the console of " + asked.id + ": " + page);
+        JsonNode reports = BalancedCluster.json(page.body()).get("reports");
+        assertEquals(
+                cluster.ids().stream().sorted().toList(),
+                reports.findValuesAsString("id").stream().sorted().toList(),
+                "the members in the console's statistics");
+        for (JsonNode report : reports) {
+            MemberCondition condition = cluster.member(report.get("id").asString()).condition;
+            JsonNode problems = report.path("problems");
+            boolean isTrue =
+                    switch (condition) {
+                        case SOUND -> !report.path("replicas").isEmpty() && problems.isEmpty();
+                        case FULL, HUNG -> problems.toString().contains(condition.console);
+                        case DOWN, REFUSED -> !report.has("replicas");
+                    };
+            assertTrue(isTrue, () -> "a member is " + condition + ". Its statistics: " + report);
         }
     }
 
