@@ -14,6 +14,7 @@ import io.quorate.replica.journal.MemoryDisk;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -221,7 +222,10 @@ public final class MemoryStates implements StateDisk, StoreFactory {
     }
 
     private static Bytes bytes(ByteBuffer from) {
-        byte[] bytes = new byte[from.getInt()];
+        int length = from.getInt();
+        // The length in a torn file could exhaust the heap, and JUnit reports no failure then.
+        if (length > from.remaining()) throw new BufferUnderflowException();
+        byte[] bytes = new byte[length];
         from.get(bytes);
         return Bytes.wrap(bytes);
     }
