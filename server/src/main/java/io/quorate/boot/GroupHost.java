@@ -10,6 +10,7 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.Roster;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.planner.DiskUsage;
+import io.quorate.replica.dynamo.RingStoreScan;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.placement.PlacementHost;
 
@@ -20,6 +21,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -48,6 +50,9 @@ final class GroupHost {
 
     /** How often the rings' stores are asked for damage. */
     private static final long RING_CHECK_MILLIS = 500;
+
+    /** The most that one step reads of a ring's store. This thread's other work waits meanwhile. */
+    private static final long RING_SCAN_BYTES_MAX = 16 << 20;
 
     private final NodeContext node;
     private final ReplicaRegistry replicas;
@@ -110,12 +115,28 @@ final class GroupHost {
     }
 
     private void checkRings() {
+        scanRing();
         List<RingRepair> due =
                 replicas.ofKind(HostedRing.class)
                         .map(ring -> ring.repair)
                         .filter(RingRepair::hasWork)
                         .toList();
         for (RingRepair repair : due) node.loop().run(repair::check);
+    }
+
+    /**
+     * Reads on in the stores of the rings, which take turns at {@code --scrub-rate}. A ring's own
+     * scrub comes only hours after the start, so a node that restarts often would never run it.
+     */
+    private void scanRing() {
+        long perSecond = node.config().storage().scrubBytesPerSecond();
+        if (perSecond == 0) return;
+        long bytes = Math.clamp(perSecond / (1_000 / RING_CHECK_MILLIS), 1, RING_SCAN_BYTES_MAX);
+        replicas.ofKind(HostedRing.class)
+                .map(ring -> ring.startupScan)
+                .filter(scan -> !scan.isDone())
+                .min(Comparator.comparingLong(RingStoreScan::bytes))
+                .ifPresent(scan -> scan.readMore(bytes));
     }
 
     /** The replicas that this node holds by the roster on its disk. */

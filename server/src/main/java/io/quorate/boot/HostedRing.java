@@ -12,6 +12,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.store.Store;
 import io.quorate.replica.dynamo.RingPorts;
 import io.quorate.replica.dynamo.RingReplica;
+import io.quorate.replica.dynamo.RingStoreScan;
 import io.quorate.replica.node.CatchUpCheck;
 import io.quorate.replica.node.StartupGate.Progress;
 
@@ -28,6 +29,7 @@ final class HostedRing extends HostedReplica {
     private final RingReplica replica;
     private final ServedRing served;
     final RingRepair repair;
+    final RingStoreScan startupScan;
 
     HostedRing(NodeContext node, KeyspaceLocation location, GroupStorage<Store> storage) {
         super(node, location.group(), location.group(), storage);
@@ -55,6 +57,7 @@ final class HostedRing extends HostedReplica {
                         node.budgets().shares().cache(),
                         new SecureRandom().nextLong());
         this.repair = new RingRepair(node, id, replica, storage.directories(), states.work());
+        this.startupScan = new RingStoreScan(storage.state());
         this.served =
                 new ServedRing(
                         id,

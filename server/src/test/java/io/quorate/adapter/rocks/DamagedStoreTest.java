@@ -16,15 +16,19 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreDamagedException;
 import io.quorate.replica.dynamo.RingSalvage;
 import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.dynamo.RingStoreLayout;
+import io.quorate.replica.dynamo.RingStoreScan;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.RocksDBException;
 
 import java.io.IOException;
@@ -112,10 +116,49 @@ class DamagedStoreTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"LATEST", "HISTORY", "CHANGES", "META"})
+    void theScanOfARingFindsDamageThatNoClientReads(ColumnFamily family) throws IOException {
+        try (RocksStore store = damagedStore(family)) {
+            var scan = new RingStoreScan(store);
+            scan.readMore(1_000);
+            assertFalse(scan.isDone());
+            assertEquals(Optional.empty(), store.damage());
+            while (!scan.isDone()) scan.readMore(1_000);
+            assertTrue(store.damage().orElseThrow().contains(table.toString()));
+        }
+    }
+
+    @Test
+    void theScanOfARingReadsEachRowOnceAndEndsWithItsStore() throws IOException {
+        RingStoreScan unfinished;
+        try (RocksStore store = TestStores.open(directory.resolve("store"))) {
+            long ofNewStore = scannedBytes(store);
+            assertTrue(write(store));
+            assertEquals(
+                    IntStream.range(0, ROWS).map(row -> key(row).size() + value(row).size()).sum(),
+                    scannedBytes(store) - ofNewStore);
+            assertEquals(Optional.empty(), store.damage());
+            unfinished = new RingStoreScan(store);
+        }
+        unfinished.readMore(1);
+        assertTrue(unfinished.isDone());
+    }
+
+    private static long scannedBytes(Store store) {
+        var scan = new RingStoreScan(store);
+        while (!scan.isDone()) scan.readMore(1);
+        return scan.bytes();
+    }
+
     private RocksStore damagedStore() throws IOException {
+        return damagedStore(LATEST);
+    }
+
+    private RocksStore damagedStore(ColumnFamily family) throws IOException {
         Path path = directory.resolve("store");
         try (RocksStore store = TestStores.open(path)) {
-            assertTrue(write(store));
+            assertTrue(write(store, family));
             assertTrue(store.flush());
         }
         flipBit(path);
@@ -123,8 +166,12 @@ class DamagedStoreTest {
     }
 
     private static boolean write(Store store) {
+        return write(store, LATEST);
+    }
+
+    private static boolean write(Store store, ColumnFamily family) {
         StoreBatch batch = store.batch();
-        for (int row = 0; row < ROWS; row++) batch.put(LATEST, key(row), value(row));
+        for (int row = 0; row < ROWS; row++) batch.put(family, key(row), value(row));
         return store.write(batch);
     }
 
