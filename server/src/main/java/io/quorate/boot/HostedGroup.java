@@ -190,7 +190,8 @@ final class HostedGroup extends HostedReplica {
                 new ChangeCallback() {
                     @Override
                     public void done(ReplicaPosition standing, Optional<NodeId> leader) {
-                        LOG.info("transferred leadership to {} group={}", leader, id.value());
+                        String successor = leader.map(NodeId::toString).orElse("another member");
+                        LOG.info("transferred leadership to {} group={}", successor, id.value());
                         finished.complete(null);
                     }
 
