@@ -147,7 +147,11 @@ public record Dispatcher(
             this.type = spec.method().getType();
             this.authorizer = authorizer;
             this.selection = selection;
-            this.call = new ServiceCall<>(call, authorizer.permit().addTo(Context.current()));
+            this.call =
+                    new ServiceCall<>(
+                            call,
+                            authorizer.permit().addTo(Context.current()),
+                            authorizer::prepareRetry);
             this.headers = headers;
         }
 

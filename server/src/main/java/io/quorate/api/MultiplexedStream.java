@@ -241,9 +241,13 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         open.remove(id);
         afterRead.add(complete);
         var rpc = StatusProto.fromStatusAndTrailers(status, trailers);
-        send(PipelineResponseFrame.newBuilder().setId(id).setStatus(rpc.toByteString()).build());
-        if (status.getCode() == Status.Code.UNAUTHENTICATED)
+        if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+            // The client retries at once. Unless it learns with this status that the stream ends,
+            // it retries on this stream, and takes the second refusal as final.
+            response.setIsEnding(true);
             loop.execute(() -> endWith(status.asRuntimeException(trailers)));
+        }
+        send(PipelineResponseFrame.newBuilder().setId(id).setStatus(rpc.toByteString()).build());
     }
 
     private void send(PipelineResponseFrame frame) {

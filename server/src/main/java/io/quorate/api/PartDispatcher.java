@@ -21,7 +21,7 @@ public record PartDispatcher(Router router, Forwarder forwarder) {
     public <Q, A> ServerCallHandler<Q, A> handler(
             GroupId group, MethodDescriptor<Q, A> method, Q request) {
         return (call, headers) -> {
-            var served = new ServiceCall<>(call, Context.current());
+            var served = new ServiceCall<>(call, Context.current(), Runnable::run);
             Supplier<CallRoute<Q, A>> route =
                     () ->
                             router.routeInGroup(

@@ -11,6 +11,7 @@ import io.quorate.auth.limit.CallUsage;
 import io.quorate.transport.Responses;
 
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private final Context context;
+    private final Executor whenRetryable;
     private Optional<Listener<Q>> service = Optional.empty();
 
     /** This call's share of its user's limits; empty if no limits apply to the caller. */
@@ -37,10 +39,16 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private boolean isClosed;
     private volatile boolean isRefused;
 
-    /** Wraps a call. The service's code will run with {@code context} as its gRPC context. */
-    ServiceCall(ServerCall<Q, A> call, Context context) {
+    /**
+     * Wraps a call. The service's code will run with {@code context} as its gRPC context.
+     *
+     * @param whenRetryable sends the service's {@code UNAUTHENTICATED}, once the client's retry can
+     *     succeed
+     */
+    ServiceCall(ServerCall<Q, A> call, Context context, Executor whenRetryable) {
         super(call);
         this.context = context;
+        this.whenRetryable = whenRetryable;
     }
 
     /**
@@ -124,8 +132,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     synchronized void refuseNow(StatusRuntimeException why) {
-        Responses.refuse(this, why);
         isRefused = true;
+        Responses.refuse(this, why);
     }
 
     synchronized void refuseAtEnd(StatusRuntimeException why) {
@@ -150,6 +158,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         isClosed = true;
         if (status.isOk() && deferredRefusal.isPresent())
             super.close(deferredRefusal.get().getStatus(), deferredRefusal.get().getTrailers());
+        else if (status.getCode() == Status.Code.UNAUTHENTICATED && !isRefused)
+            whenRetryable.execute(() -> super.close(status, trailers));
         else super.close(status, trailers);
     }
 

@@ -67,7 +67,7 @@ public final class AccessControl {
     }
 
     final CallListener calls;
-    private final Executor loop;
+    final Executor loop;
     private final InstantSource clock;
     private final KnownRights rights;
     private final RightsSync sync;

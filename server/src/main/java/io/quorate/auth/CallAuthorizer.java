@@ -159,6 +159,21 @@ public final class CallAuthorizer {
         return limitedCaller().map(caller -> node.limiter().get().open(caller.user(), call));
     }
 
+    /**
+     * Runs {@code then} once a retry of this call would be identified by current rights. An API key
+     * or a certificate outlasts its user's sign-out, but this node learns the user's new generation
+     * only from group 1. Until then, a member that knows it refuses each call that this node
+     * forwards. Any thread may call this.
+     */
+    public void prepareRetry(Runnable then) {
+        boolean outlastsSignOut =
+                credential instanceof Credential.ApiKey
+                        || credential instanceof Credential.Certificate;
+        if (isIdentified && outlastsSignOut)
+            node.loop.execute(() -> node.sync().catchUp(_ -> then.run()));
+        else then.run();
+    }
+
     void setCredential(Credential shown) {
         credential = shown;
     }

@@ -11,10 +11,13 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.TestAccessControl;
+import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
+import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Grant;
 import io.quorate.core.access.Right;
+import io.quorate.transport.Responses;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
@@ -38,7 +41,7 @@ final class DispatcherTest {
     /** What the client and the service have seen, in order. */
     private final List<String> events = new ArrayList<>();
 
-    private Runnable finishService = () -> {};
+    private ServerCall<?, ?> served;
 
     @BeforeEach
     void enableUsers() {
@@ -134,7 +137,7 @@ final class DispatcherTest {
         client.onMessage(batch("d"));
         node.runLoop();
         assertEquals(List.of("started", "a", "half-closed"), events);
-        finishService.run();
+        served.close(Status.OK, new Metadata());
         assertEquals("UNAUTHENTICATED", events.getLast());
     }
 
@@ -144,6 +147,16 @@ final class DispatcherTest {
         node.change(new AccountChange.DeleteKey("app", "main"));
         node.access.tick();
         assertEquals(List.of("started", "UNAUTHENTICATED", "cancelled"), events);
+    }
+
+    /** Otherwise the client's one retry could be forwarded with the same outdated generation. */
+    @Test
+    void aNodeCatchesUpBeforeItPassesOnTheRefusalOfAnApiKey() {
+        openPipeline(node.addUser("app", Grant.of(Right.WRITE)));
+        Responses.refuse(served, AccessErrors.of(Access.UNAUTHENTICATED));
+        assertEquals(List.of("started"), events);
+        node.runLoop();
+        assertEquals(List.of("started", "UNAUTHENTICATED"), events);
     }
 
     private static PutRequest put(String key) {
@@ -177,7 +190,7 @@ final class DispatcherTest {
                 headers,
                 (call, _) -> {
                     events.add("started");
-                    finishService = () -> call.close(Status.OK, new Metadata());
+                    served = call;
                     return new RecordedService<>(key);
                 });
     }

@@ -11,6 +11,7 @@ import static io.quorate.v1.Right.RIGHT_WRITE;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -198,6 +199,16 @@ final class MultiplexerTest {
         var client = new Client(cluster.as(1, "qk_wrong")).sends(open(1, 1), puts(1, "side", "k"));
         assertEquals(ErrorReason.UNAUTHENTICATED, detail(client.isRefused()).getReason());
         assertEquals(Map.of(1L, List.of("end UNAUTHENTICATED")), client.seen);
+    }
+
+    /** Otherwise the client would retry on this stream, and be refused a second time. */
+    @Test
+    void theResponseThatRejectsACredentialSaysThatTheStreamEnds() throws Exception {
+        var client = new Client(cluster.as(1, "qk_wrong")).sends(open(1, 1), puts(1, "side", "k"));
+        MultiplexResponse response = client.call.read();
+        assertEquals(1, response.getFramesCount());
+        assertTrue(response.getIsEnding());
+        assertEquals(ErrorReason.UNAUTHENTICATED, detail(client.isRefused()).getReason());
     }
 
     @Test
