@@ -148,6 +148,14 @@ final class ControlPlane implements AutoCloseable {
         return start("export HELM_NAMESPACE=" + namespace + "\n" + kubectl + script);
     }
 
+    /** The API server must be ready. */
+    ApiServerClient newClient() throws IOException {
+        return new ApiServerClient(
+                variables.get("SERVER"),
+                variables.get("TOKEN"),
+                Path.of(variables.get("CURL_CA_BUNDLE")));
+    }
+
     Path kubeconfig() {
         return kubeconfig;
     }

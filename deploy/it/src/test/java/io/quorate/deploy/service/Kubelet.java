@@ -8,7 +8,6 @@ import io.quorate.deploy.harness.RunningProgram;
 import io.quorate.testkit.process.Orphans;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,9 +67,12 @@ final class Kubelet implements AutoCloseable {
     static final List<String> AS_ANY_USER =
             List.of("unshare", "--map-user=1000680000", "--map-group=0");
 
+    private static final Duration SYNC_PERIOD = Duration.ofMillis(200);
+
     private record Container(String pod, Process process, Map<String, String> variables) {}
 
     private final ControlPlane kubernetes;
+    private final ApiServerClient api;
     private final String namespace;
     private final Path directory;
     private final Path hosts;
@@ -88,6 +90,7 @@ final class Kubelet implements AutoCloseable {
 
     Kubelet(ControlPlane kubernetes, String namespace, Path directory) throws IOException {
         this.kubernetes = kubernetes;
+        this.api = kubernetes.newClient();
         this.namespace = namespace;
         this.directory = directory;
         volumes = new PodVolumes(directory, this::get);
@@ -124,7 +127,7 @@ final class Kubelet implements AutoCloseable {
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
-            if (goesOn) Polling.sleep(Duration.ofMillis(300));
+            if (goesOn) Polling.within(SYNC_PERIOD, () -> !program.isAlive());
         }
         return program.awaitEnd(Duration.ofSeconds(1));
     }
@@ -203,7 +206,7 @@ final class Kubelet implements AutoCloseable {
         }
         if (container != null) stop(containers.remove(uid(pod)).process);
         Files.deleteIfExists(directory.resolve(name(pod) + ".lookups"));
-        curl(podPath(name(pod)) + "?gracePeriodSeconds=0", "-X DELETE").expect(0);
+        api.delete(podPath(name(pod)) + "?gracePeriodSeconds=0");
     }
 
     private void report(JsonNode pod) throws IOException {
@@ -283,8 +286,7 @@ final class Kubelet implements AutoCloseable {
 
     private void bind(String pod) {
         String binding = "{\"metadata\": {\"name\": \"%s\"}, \"target\": {\"name\": \"machine\"}}";
-        String post = "-H 'Content-Type: application/json' --data '%s'";
-        curl(podPath(pod) + "/binding", post.formatted(binding.formatted(pod))).expect(0);
+        api.post(podPath(pod) + "/binding", binding.formatted(pod));
     }
 
     /** Only one pod knows its zone, so that both cases occur. */
@@ -328,24 +330,16 @@ final class Kubelet implements AutoCloseable {
         return pod.at("/metadata/name").asString();
     }
 
-    private static String podPath(String pod) {
-        return "api/v1/namespaces/%s/pods/" + pod;
+    private String podPath(String pod) {
+        return "api/v1/namespaces/" + namespace + "/pods/" + pod;
     }
 
     private JsonNode get(String path) {
-        return JsonMapper.shared().readTree(curl(path, "").expect(0).text());
+        return api.get(path.formatted(namespace));
     }
 
     private void setStatus(String pod, String status) {
-        String patch = "-X PATCH -H 'Content-Type: application/merge-patch+json' --data ";
-        curl(podPath(pod) + "/status", patch + "'{\"status\":" + status + "}'").expect(0);
-    }
-
-    private ProgramResult curl(String path, String options) {
-        String url = "$SERVER/" + path.formatted(namespace);
-        return kubernetes
-                .start("curl -sS -H \"Authorization: Bearer $TOKEN\" " + options + " " + url)
-                .awaitEnd();
+        api.patch(podPath(pod) + "/status", "{\"status\":" + status + "}");
     }
 
     private static void stop(Process process) {
@@ -358,5 +352,6 @@ final class Kubelet implements AutoCloseable {
     public void close() {
         stopHooks.values().forEach(Kubelet::stop);
         containers.values().forEach(container -> stop(container.process));
+        api.close();
     }
 }
