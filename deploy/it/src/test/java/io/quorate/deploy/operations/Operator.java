@@ -191,11 +191,13 @@ final class Operator {
     }
 
     void rollingRestart() {
-        for (OperatedMember member : cluster.members()) {
-            stopSafely(member);
-            member.start();
-            member.process().awaitReady();
-        }
+        for (OperatedMember member : cluster.members()) restart(member);
+    }
+
+    private void restart(OperatedMember member) {
+        stopSafely(member);
+        member.start();
+        member.process().awaitReady();
     }
 
     private void stopSafely(OperatedMember member) {
@@ -409,7 +411,10 @@ final class Operator {
         cluster.change("keyspace delete single");
     }
 
-    /** A bit flips in each store of a member while it is down. It repairs them all by itself. */
+    /**
+     * A bit flips in each store of a member while it is down. It repairs them all by itself. The
+     * alert about its disk lasts for an hour, so a restart ends it for the later steps.
+     */
     void flipBits() {
         OperatedMember victim = drawVictim();
         stopSafely(victim);
@@ -419,6 +424,10 @@ final class Operator {
                 () -> assertEquals(List.of(), damaged.stream().filter(Files::exists).toList()));
         assertTrue(victim.process().log().contains("is damaged"));
         victim.process().awaitReady();
+        if (KeyspaceKind.operatedRings().stream()
+                .anyMatch(ring -> replicas(ring).contains(victim.id)))
+            checks.onlyAlert("QuorumDataLost", victim);
+        restart(victim);
     }
 
     void fillDisk() {

@@ -197,7 +197,12 @@ final class StepChecks implements AutoCloseable {
                 () -> "%s is %s. health: %s".formatted(member.id, member.condition, problems));
     }
 
-    private void alerts() {
+    /** Waits until this is the one alert that fires. */
+    void onlyAlert(String name, OperatedMember member) {
+        Eventually.holds(() -> assertEquals(List.of(new Alert(name, member.id)), firingAlerts()));
+    }
+
+    private List<Alert> firingAlerts() {
         Map<String, Optional<String>> scrapes = new TreeMap<>();
         for (OperatedMember each : cluster.members())
             scrapes.put(
@@ -205,7 +210,11 @@ final class StepChecks implements AutoCloseable {
                     Optional.of(http.get(each, "/metrics"))
                             .filter(page -> page.status() == 200)
                             .map(PageReader.Page::body));
-        List<Alert> firing = alerts.firing(cluster.directory, scrapes);
+        return alerts.firing(cluster.directory, scrapes);
+    }
+
+    private void alerts() {
+        List<Alert> firing = firingAlerts();
         if (faultyMember().isEmpty()) {
             assertEquals(List.of(), firing, "alerts of a sound cluster");
             return;
