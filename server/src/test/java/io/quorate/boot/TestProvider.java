@@ -31,13 +31,15 @@ public final class TestProvider implements AutoCloseable {
     private final HttpServer server;
     private volatile ECKey key = newKey();
     private volatile String otherKeys = "";
+    private volatile String keysAddress;
     private volatile boolean isDown;
 
     public TestProvider() throws IOException, JOSEException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        keysAddress = issuer() + "/keys";
         serve(
                 "/.well-known/openid-configuration",
-                () -> "{\"issuer\":\"%s\",\"jwks_uri\":\"%1$s/keys\"}".formatted(issuer()));
+                () -> "{\"issuer\":\"%s\",\"jwks_uri\":\"%s\"}".formatted(issuer(), keysAddress));
         serve("/keys", () -> "{\"keys\":[" + otherKeys + key.toPublicJWK() + "]}");
         server.start();
     }
@@ -72,6 +74,11 @@ public final class TestProvider implements AutoCloseable {
     /** Lists these JSON values before its key. */
     public void alsoList(List<String> keys) {
         otherKeys = String.join(",", keys) + ",";
+    }
+
+    /** Names another address as that of its keys. */
+    public void pointTo(String address) {
+        keysAddress = address;
     }
 
     public void goDown() {

@@ -124,11 +124,29 @@ final class EtcdSetUpTest {
         var limit = AlterKeyspaceRequest.newBuilder().setName("default").setBytesMax(1 << 30);
         done(() -> KeyspacesGrpc.newBlockingV2Stub(node).alter(limit.build()));
         assertEquals(1 << 30, maintenance.status(EMPTY).getDbSizeQuota());
+        String json = post("maintenance/status", "{}", "1M").body();
+        assertTrue(json.contains("\"dbSizeQuota\":\"1073741824\""), json);
+    }
+
+    @Test
+    void aCallInJsonTakesItsTimeoutInEachOfGrpcsUnits() throws Exception {
+        String put = "{\"key\": \"YQ==\"}";
+        for (String timeout : List.of("99999999u", "60000m", "60S", "1M", "99999999H")) {
+            HttpResponse<String> response = post("kv/put", put, timeout);
+            assertEquals(200, response.statusCode(), () -> timeout + ": " + response.body());
+        }
+        for (String timeout : List.of("60", "1d", "-1S", "123456789S"))
+            assertEquals(400, post("kv/put", put, timeout).statusCode(), timeout);
+    }
+
+    private HttpResponse<String> post(String route, String json, String timeout) throws Exception {
         try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            var uri = URI.create("http://" + nodes.clientPort(1) + "/v3/maintenance/status");
-            var post = HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString("{}"));
-            String json = http.send(post.build(), HttpResponse.BodyHandlers.ofString()).body();
-            assertTrue(json.contains("\"dbSizeQuota\":\"1073741824\""), json);
+            var post =
+                    HttpRequest.newBuilder(
+                                    URI.create("http://" + nodes.clientPort(1) + "/v3/" + route))
+                            .header("Grpc-Timeout", timeout)
+                            .POST(HttpRequest.BodyPublishers.ofString(json));
+            return http.send(post.build(), HttpResponse.BodyHandlers.ofString());
         }
     }
 

@@ -2,6 +2,9 @@ package io.quorate.api.ring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -12,6 +15,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Limits;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
@@ -19,8 +23,10 @@ import io.quorate.peer.TestNodeInfo;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.UpdateRequest;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 import java.util.List;
 
@@ -89,5 +95,31 @@ final class RingRequestValidatorTest {
         assertEquals(
                 "this node was removed from the cluster; not done",
                 write.getStatus().getDescription());
+    }
+
+    /** A client that is told that its write is exactly-once would repeat an increment. */
+    @Test
+    void aWriteThatAsksForExactlyOnceIsRefused() {
+        context.setClientId(1).setSequence(1);
+
+        var refused = assertThrows(StatusRuntimeException.class, () -> validator.put(put()));
+
+        assertTrue(refused.getMessage().contains("exactly-once"), refused::getMessage);
+    }
+
+    @Test
+    void aValueOrAnElementOverItsLimitIsRefused() {
+        var value = ByteString.copyFrom(new byte[Limits.VALUE_BYTES_MAX + 1]);
+        var element = value.substring(0, Limits.ELEMENT_BYTES_MAX + 1);
+        var update = UpdateRequest.newBuilder().setContext(context);
+
+        assertTooLarge(() -> validator.put(put().toBuilder().setValue(value).build()));
+        assertTooLarge(() -> validator.update(update.setAdd(element).build()));
+        assertTooLarge(() -> validator.update(update.setRemove(element).build()));
+    }
+
+    private static void assertTooLarge(Executable request) {
+        var refused = assertThrows(StatusRuntimeException.class, request);
+        assertTrue(refused.getMessage().contains("values of at most"), refused::getMessage);
     }
 }

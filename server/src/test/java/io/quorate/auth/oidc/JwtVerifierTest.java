@@ -207,4 +207,27 @@ final class JwtVerifierTest {
                         () -> ProviderKeys.fetch(settings(provider.issuer() + "/")));
         assertTrue(wrong.getMessage().contains("names the issuer"), wrong.getMessage());
     }
+
+    /** Whoever can change keys on their way could sign tokens for any user. */
+    @Test
+    void keysAreNotFetchedFromAnotherHostWithoutTls() throws Exception {
+        try (var other = new TestProvider()) {
+            other.pointTo("http://provider.invalid/keys");
+            var unsafe =
+                    assertThrows(
+                            IOException.class, () -> ProviderKeys.fetch(settings(other.issuer())));
+            assertTrue(unsafe.getMessage().contains("no jwks_uri with https"), unsafe::getMessage);
+        }
+    }
+
+    @Test
+    void aDocumentWithoutKeysIsAnErrorAndNotAnEmptySet() throws Exception {
+        try (var other = new TestProvider()) {
+            other.pointTo(other.issuer() + "/.well-known/openid-configuration");
+            var none =
+                    assertThrows(
+                            IOException.class, () -> ProviderKeys.fetch(settings(other.issuer())));
+            assertTrue(none.getMessage().contains("has no list of keys"), none::getMessage);
+        }
+    }
 }

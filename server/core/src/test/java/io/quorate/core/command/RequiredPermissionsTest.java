@@ -173,6 +173,13 @@ final class RequiredPermissionsTest {
         assertFalse(isAllowed(by(TestAccounts.ROOT, command), List.of()));
     }
 
+    /** While authentication is off, no right stands between a client and these commands. */
+    @ParameterizedTest
+    @MethodSource("commandsOfMembers")
+    void noNodeProposesForAClientWhatOnlyMembersDo(Command command) {
+        assertTrue(Limits.whyInvalid(command).orElseThrow().startsWith("clients cannot "));
+    }
+
     @Test
     void theRightToLockReachesNoOtherKeyAndNoRange() {
         List<Grant> grants = List.of(LOCKS, LEASES);

@@ -35,6 +35,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -228,6 +229,31 @@ class BulkDeletionTest {
         assertEquals(
                 List.of(new Outcome.Deleted(revision + 1, many / 2)),
                 bulk.apply(new Command.BulkDelete(range(0, many / 2))));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRangeOfTooManyKeysIsRefusedWhole() {
+        for (int from = KEYS; from <= Limits.BULK_KEYS_MAX; from += 10_000)
+            bulk.apply(putAll(from, from + 10_000, 0));
+        assertRefusedWhole(new Rejection.TooManyKeys(Limits.BULK_KEYS_MAX));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRangeOfTooManyBytesIsRefusedWhole() {
+        Bytes mebibyte = Bytes.wrap(new byte[1 << 20]);
+        for (int i = 0; i < Limits.BULK_BYTES_MAX >> 20; i++)
+            bulk.apply(new Command.Put(Keyspaces.DEFAULT, key(KEYS + i), mebibyte));
+        assertRefusedWhole(new Rejection.TooManyBytes(Limits.BULK_BYTES_MAX));
+    }
+
+    private void assertRefusedWhole(Rejection why) {
+        var before = List.of(bulk.state.digest(), bulk.state.revision());
+        var all = new Keys.Range(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY);
+        assertEquals(List.of(new Outcome.Refused(why)), bulk.apply(new Command.BulkDelete(all)));
+        assertEquals(before, List.of(bulk.state.digest(), bulk.state.revision()));
+        assertTrue(bulk.state.get(Keyspaces.DEFAULT, key(0)).isPresent());
     }
 
     @Test
