@@ -201,7 +201,7 @@ public final class SoleSurvivorPhase {
                     group.id(),
                     seen);
             NavigableMap<Long, Entry> its = applied.get(group.id());
-            Entry next = its.get(shown.lastIndex() + 1);
+            Entry next = entryAfterLog(its, shown);
             InvariantViolation.require(
                     next != null && (isAlone(next) || shown.members().ids().size() == 1),
                     "the log of %s does not end where it showed: %s",
@@ -221,6 +221,19 @@ public final class SoleSurvivorPhase {
                         shown);
             }
         };
+    }
+
+    /**
+     * Under Paxos, a log may go on after its last index with values of older ballots. Those are
+     * kept, and applied as no-ops.
+     */
+    private static Entry entryAfterLog(NavigableMap<Long, Entry> applied, EngineStatus shown) {
+        long lastSlot = shown.commitIndex() + shown.openSlots().accepted();
+        long index = shown.lastIndex() + 1;
+        while (index <= lastSlot
+                && applied.containsKey(index)
+                && applied.get(index).kind() == Entry.Kind.NO_OP) index++;
+        return applied.get(index);
     }
 
     private static boolean isAlone(Entry entry) {
