@@ -56,6 +56,7 @@ final class Leadership {
     private final Learner learner;
     private final long opening;
     private final long finishByNanos;
+    private final long answerByNanos;
 
     /**
      * The last slot that may hold a value from before this node began or resumed leading. Reads and
@@ -63,7 +64,11 @@ final class Leadership {
      */
     private long lastInDoubt;
 
-    Leadership(Roles roles, long round, List<Entry> found) {
+    /**
+     * @param answerTimeouts for how many election timeouts a silent quorum does not end this
+     *     ballot, as long as the leader has not {@linkplain #hasBegun begun}
+     */
+    Leadership(Roles roles, long round, List<Entry> found, int answerTimeouts) {
         this.roles = roles;
         context = roles.context();
         learner = roles.learner();
@@ -72,6 +77,7 @@ final class Leadership {
         lease = new LeaderLease(context, peers);
         reads = new ReadRounds(lease, context.bounds.readsWaitingMax(), READ_ROUNDS_MAX);
         reconfiguration = new Reconfiguration(roles, peers, commander);
+        answerByNanos = context.inTimeouts(answerTimeouts);
         finishByNanos = context.inTimeouts(FINISHING_TIMEOUTS);
         found.forEach(commander::place);
         opening = commander.stopSign().isPresent() ? 0 : commander.placed() + 1;
@@ -164,7 +170,8 @@ final class Leadership {
 
     /** Why this leader should step down; empty if it should continue. */
     Optional<String> whyStepDown() {
-        if (!commander.decide(peers.selfAnd(Progress::mayBeActive)))
+        boolean awaitsAnswers = !hasBegun() && !context.isDue(answerByNanos);
+        if (!awaitsAnswers && !commander.decide(peers.selfAnd(Progress::mayBeActive)))
             return Optional.of("no quorum answers");
         if (roles.storage().isStalledFor(DISK_TIMEOUTS))
             return Optional.of("its disk does not answer");

@@ -35,6 +35,9 @@ final class Proposer {
     /** This node's leader state and commit index, saved when it stepped down from a ballot. */
     private record Suspended(Leadership ballot, long learned) {}
 
+    /** The cap on {@link #answerTimeouts}, after which a leader that is cut off steps down. */
+    private static final int ANSWER_TIMEOUTS_MAX = 16;
+
     final LeadershipTransfer transfer;
     private final Roles roles;
     private final PaxosContext context;
@@ -46,6 +49,16 @@ final class Proposer {
 
     /** The highest round that this node has heard of. */
     private long highestRound;
+
+    /**
+     * How many election timeouts the next ballot waits for its first answers. Each ballot sends all
+     * open slots again, and on a slow link that may take longer than check-quorum allows. So the
+     * wait doubles with each ballot that times out before it has begun, until a value is chosen.
+     */
+    private int answerTimeouts;
+
+    /** The last chosen slot when {@link #answerTimeouts} was last raised. */
+    private long learnedAtTimeout;
 
     private boolean isRemoved;
 
@@ -127,13 +140,21 @@ final class Proposer {
 
     void tick() {
         transfer.tick(leader());
-        leadership.flatMap(Leadership::whyStepDown).ifPresent(this::stepDown);
+        leadership.flatMap(Leadership::whyStepDown).ifPresent(this::timeOut);
         if (isInPhase2() || !context.isDue(campaign.deadlineNanos()) || tryResume()) return;
         follower.clearLeader();
         scout = Optional.empty();
         if (!mayLead()) campaign.resetTimer();
         else if (context.isDue(roles.stickiness().leasesEndNanos()))
             campaign.poll(nextBallot().round());
+    }
+
+    private void timeOut(String why) {
+        if (!leadership.orElseThrow().hasBegun()) {
+            answerTimeouts = Math.clamp(2L * answerTimeouts, 2, ANSWER_TIMEOUTS_MAX);
+            learnedAtTimeout = roles.learner().learned();
+        }
+        stepDown(why);
     }
 
     void arm(Alarm alarm) {
@@ -173,7 +194,9 @@ final class Proposer {
     }
 
     private void beginPhase2(List<Entry> found) {
-        leadership = Optional.of(new Leadership(roles, scout.orElseThrow().ballot.round(), found));
+        if (roles.learner().learned() > learnedAtTimeout) answerTimeouts = 0;
+        long round = scout.orElseThrow().ballot.round();
+        leadership = Optional.of(new Leadership(roles, round, found, answerTimeouts));
         scout = Optional.empty();
     }
 

@@ -86,6 +86,23 @@ class SlowLinkTest {
         assertTrue(carried < 2 * VALUE_BYTES, carried + " bytes");
     }
 
+    /** Each ballot sends the value again, so without a longer wait none would ever choose it. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 60})
+    void aValueIsChosenAlthoughItTakesLongerThanCheckQuorumAllows(int bytesAMillisecond) {
+        house.loss =
+                (from, to, message) ->
+                        from.equals(n(2))
+                                || to.equals(n(2))
+                                || (to.equals(n(3))
+                                        && queue.add(new Input.Received(from, message)));
+        long before = house.at(1).learned();
+        offer();
+        for (int i = 0; i < 20_000 && house.at(1).learned() == before; i++) pass(bytesAMillisecond);
+
+        assertTrue(house.at(1).learned() > before);
+    }
+
     @Test
     void aLostChunkIsRequestedAgain() {
         house.cutOff(3);
