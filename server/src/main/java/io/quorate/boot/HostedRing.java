@@ -83,6 +83,10 @@ final class HostedRing extends HostedReplica {
         return new RingSample(id, served.keyspace().name(), replica.status());
     }
 
+    long losses() {
+        return replica.losses();
+    }
+
     @Override
     Progress progress() {
         if (repair.isDamaged()) return Progress.UNAVAILABLE;

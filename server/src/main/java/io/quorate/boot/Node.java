@@ -393,6 +393,20 @@ public final class Node implements AutoCloseable {
         return isHalted;
     }
 
+    /** How often this process has found lost data in quorum keyspaces. Ask once the node ends. */
+    long ringLosses() {
+        return metrics.earlierRingLosses().get()
+                + threads.replicas().ofKind(HostedRing.class).mapToLong(HostedRing::losses).sum();
+    }
+
+    /**
+     * Continues the count of the node that ran in this process before. A repair restarts the node
+     * within seconds, often before a scrape has seen the loss that must raise an alert.
+     */
+    void inheritRingLosses(long losses) {
+        metrics.earlierRingLosses().set(losses);
+    }
+
     /** Whether a disk quota has stopped a store's writes until this node restarts. */
     boolean isStoppedByQuota() {
         return threads.replicas().isStoppedByQuota();

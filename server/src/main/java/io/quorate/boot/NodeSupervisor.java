@@ -95,9 +95,12 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     private void startNext() {
+        long ringLosses = node.map(Node::ringLosses).orElse(0L);
         node = Optional.empty();
         try {
-            supervise(Node.restart(config, host));
+            Node next = Node.restart(config, host);
+            next.inheritRingLosses(ringLosses);
+            supervise(next);
         } catch (StartupException failure) {
             host.fatal().accept(failure);
         }

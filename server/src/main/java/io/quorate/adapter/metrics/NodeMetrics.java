@@ -21,6 +21,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final LogGrowthTracker logGrowth = new LogGrowthTracker();
     private final Map<CountedEvent, Counter> counters = new EnumMap<>(CountedEvent.class);
     private final Timer turn;
+    private final AtomicLong earlierRingLosses = new AtomicLong();
     private final Timer snapshotSend;
     private final Timer snapshotInstall;
     private final DiskMetrics disk = new DiskMetrics(meters);
@@ -76,6 +78,12 @@ public final class NodeMetrics implements AutoCloseable {
         collections.bindTo(registry);
         ProcessMetrics.register(meters);
         new SampleMetrics(meters, () -> scraped.orElseThrow()).register();
+        RingMetrics.register(meters, () -> scraped.orElseThrow().stats(), earlierRingLosses::get);
+    }
+
+    /** The losses of quorum keyspaces' rows that were found before a restart in this process. */
+    public AtomicLong earlierRingLosses() {
+        return earlierRingLosses;
     }
 
     public KeyspaceMetrics keyspaces() {

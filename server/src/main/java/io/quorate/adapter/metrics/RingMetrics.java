@@ -8,6 +8,7 @@ import io.quorate.core.swim.MemberLiveness;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -20,7 +21,8 @@ final class RingMetrics {
 
     private RingMetrics() {}
 
-    static void register(Meters meters, Supplier<NodeStats> stats) {
+    /** {@code earlierLosses} gives the losses that were found before a restart in this process. */
+    static void register(Meters meters, Supplier<NodeStats> stats, LongSupplier earlierLosses) {
         Supplier<List<RingSample>> all = () -> stats.get().rings();
         var rings = meters.table(PREFIX, all::get, RingMetrics::labels);
         rings.flag(
@@ -57,10 +59,14 @@ final class RingMetrics {
 
         var totals = meters.row(PREFIX, all);
         for (Count count : Count.values()) {
+            var sum =
+                    new MonotonicSum<RingSample>(
+                            RingSample::id, ring -> ring.status().counts().get(count));
+            LongSupplier earlier = count == Count.LOSSES ? earlierLosses : () -> 0;
             totals.counter(
                     count.name().toLowerCase(Locale.ROOT).replace('_', '.'),
                     help(count),
-                    new MonotonicSum<>(RingSample::id, ring -> ring.status().counts().get(count)));
+                    samples -> sum.applyAsDouble(samples) + (double) earlier.getAsLong());
         }
     }
 

@@ -41,7 +41,6 @@ record SampleMetrics(Meters meters, Supplier<NodeSample> sample) {
         liveness();
         disk();
         stores();
-        RingMetrics.register(meters, this::stats);
     }
 
     private NodeStats stats() {

@@ -112,6 +112,11 @@ public final class RingReplica implements GroupReplica {
                 readableMetadata(), condition, false, List.of(), Collections.emptyMap());
     }
 
+    /** How often this replica has found that it lost data. It answers also if its store is gone. */
+    public long losses() {
+        return machine.map(its -> its.status().counts().get(RingStatus.Count.LOSSES)).orElse(0L);
+    }
+
     private RingMetadata readableMetadata() {
         try {
             return metadata();
