@@ -28,8 +28,9 @@ final class LiveRowCopyTest {
         var original = new KeyValueMachine(from);
         for (int i = 0; i < KEYS; i++) {
             var put = new Command.Put(Keyspaces.DEFAULT, key(i), value(i));
-            original.apply(List.of(Entry.command(1, i + 1, CommandCodec.encode(put))))
-                    .orElseThrow();
+            assertTrue(
+                    original.apply(List.of(Entry.command(1, i + 1, CommandCodec.encode(put))))
+                            .isPresent());
         }
 
         var to = new MemoryStore();
