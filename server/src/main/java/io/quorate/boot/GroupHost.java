@@ -115,7 +115,12 @@ final class GroupHost {
     }
 
     private void checkRings() {
-        scanRing();
+        try {
+            scanRing();
+        } catch (RuntimeException | Error failure) {
+            // The executor would swallow the error, and never check the rings again.
+            if (!thread.isShutdown()) node.fatal().accept(failure);
+        }
         List<RingRepair> due =
                 replicas.ofKind(HostedRing.class)
                         .map(ring -> ring.repair)
