@@ -132,6 +132,7 @@ public final class Node implements AutoCloseable {
         NodeTls tls = openTls(config);
         var metrics = new NodeMetrics(config.id(), KvdVersion.current());
         metrics.watchLog(host.linesDropped(), host.linesSuppressed());
+        metrics.countRingLossesFrom(host.ringLosses().get());
         metrics.watchTls(tls, PlainTextPorts.exposed(config));
         try (var ofMetrics = new CloseGuard(metrics::close);
                 var ofTls = new CloseGuard(tls::close)) {
@@ -393,18 +394,9 @@ public final class Node implements AutoCloseable {
         return isHalted;
     }
 
-    /** How often this process has found lost data in quorum keyspaces. Ask once the node ends. */
+    /** How often this node has found lost data in quorum keyspaces. Ask once the node has ended. */
     long ringLosses() {
-        return metrics.earlierRingLosses().get()
-                + threads.replicas().ofKind(HostedRing.class).mapToLong(HostedRing::losses).sum();
-    }
-
-    /**
-     * Continues the count of the node that ran in this process before. A repair restarts the node
-     * within seconds, often before a scrape has seen the loss that must raise an alert.
-     */
-    void inheritRingLosses(long losses) {
-        metrics.earlierRingLosses().set(losses);
+        return threads.replicas().ofKind(HostedRing.class).mapToLong(HostedRing::losses).sum();
     }
 
     /** Whether a disk quota has stopped a store's writes until this node restarts. */

@@ -95,12 +95,10 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     private void startNext() {
-        long ringLosses = node.map(Node::ringLosses).orElse(0L);
+        host.ringLosses().addAndGet(node.map(Node::ringLosses).orElse(0L));
         node = Optional.empty();
         try {
-            Node next = Node.restart(config, host);
-            next.inheritRingLosses(ringLosses);
-            supervise(next);
+            supervise(Node.restart(config, host));
         } catch (StartupException failure) {
             host.fatal().accept(failure);
         }

@@ -21,7 +21,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -41,7 +40,6 @@ public final class NodeMetrics implements AutoCloseable {
     private final LogGrowthTracker logGrowth = new LogGrowthTracker();
     private final Map<CountedEvent, Counter> counters = new EnumMap<>(CountedEvent.class);
     private final Timer turn;
-    private final AtomicLong earlierRingLosses = new AtomicLong();
     private final Timer snapshotSend;
     private final Timer snapshotInstall;
     private final DiskMetrics disk = new DiskMetrics(meters);
@@ -51,6 +49,7 @@ public final class NodeMetrics implements AutoCloseable {
     private volatile Supplier<ReplicaStatus> status = NodeMetrics::nothingYet;
     private volatile Supplier<NodeSample> source = NodeMetrics::nothingYet;
     private volatile Optional<NodeSample> scraped = Optional.empty();
+    private volatile long earlierRingLosses;
 
     /**
      * Creates the metrics of a node. They can be recorded at once, and scraped after {@link
@@ -78,12 +77,12 @@ public final class NodeMetrics implements AutoCloseable {
         collections.bindTo(registry);
         ProcessMetrics.register(meters);
         new SampleMetrics(meters, () -> scraped.orElseThrow()).register();
-        RingMetrics.register(meters, () -> scraped.orElseThrow().stats(), earlierRingLosses::get);
+        RingMetrics.register(meters, () -> scraped.orElseThrow().stats(), () -> earlierRingLosses);
     }
 
-    /** The losses of quorum keyspaces' rows that were found before a restart in this process. */
-    public AtomicLong earlierRingLosses() {
-        return earlierRingLosses;
+    /** Starts the count of lost data in quorum keyspaces at {@code losses}, and not at zero. */
+    public void countRingLossesFrom(long losses) {
+        earlierRingLosses = losses;
     }
 
     public KeyspaceMetrics keyspaces() {
