@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CampaignRunner {
 
     /** A campaign with so many failures is broken as a whole, and need not go on. */
-    private static final int FAILURES_MAX = 20;
+    static final int FAILURES_MAX = 20;
 
     /** How often a long campaign says how far it is, in seeds. */
     private static final long PROGRESS_SEEDS = 1_000;
@@ -29,7 +29,16 @@ final class CampaignRunner {
      *
      * @param hashes of each seed's run, in order; 0 for one that failed or was not run
      */
-    record Result(CoverageCounts counts, List<SeedFailure> failures, List<Long> hashes) {}
+    record Result(CoverageCounts counts, List<SeedFailure> failures, List<Long> hashes) {
+
+        /** Each failure, with the command that repeats it. */
+        List<String> describeFailures(EngineKind engine) {
+            return failures.stream()
+                    .map(failed ->
+                            failed.getMessage() + "; " + SeedReplay.command(engine, failed.seed()))
+                    .toList();
+        }
+    }
 
     private final EngineKind engine;
     private final long firstSeed;
@@ -55,14 +64,7 @@ final class CampaignRunner {
     static CoverageCounts runWithoutFailure(
             EngineKind engine, long first, int stride, int seeds, int threads) {
         Result result = run(engine, first, stride, seeds, threads);
-        assertEquals(
-                List.of(),
-                result.failures().stream()
-                        .map(failed ->
-                                failed.getMessage()
-                                        + "; "
-                                        + SeedReplay.command(engine, failed.seed()))
-                        .toList());
+        assertEquals(List.of(), result.describeFailures(engine));
         return result.counts();
     }
 
