@@ -274,17 +274,24 @@ final class DataTypeClients {
     /** One increment at each replica of a ring at rest leaves one share for each. */
     void requireBoundedState() {
         if (!isCounter) return;
+        List<Integer> wanted =
+                Collections.nCopies(CausalOracle.KEYS.size(), cluster.replicas().size());
+        incrementEverywhereAndAwait(wanted);
+        // An increment merges no old share while the gap of a restart or a removal is open, which
+        // the replicas' clocks need not show. The first wait has given all gaps time to close.
+        if (!shares().equals(wanted)) incrementEverywhereAndAwait(wanted);
+        assertEquals(wanted, shares());
+    }
+
+    private void incrementEverywhereAndAwait(List<Integer> wantedShares) {
         List<RingReply> replies = new ArrayList<>();
         for (RingMember replica : cluster.replicas()) {
             for (Bytes key : CausalOracle.KEYS)
                 cluster.callHealed(
                         replica, request(key, new Mutation.Increment(0), 1), replies::add);
         }
-        int replicas = cluster.replicas().size();
-        List<Integer> wanted = Collections.nCopies(CausalOracle.KEYS.size(), replicas);
-        cluster.await(
-                3_000, () -> replies.size() == replicas * wanted.size() && shares().equals(wanted));
-        assertEquals(wanted, shares());
+        int calls = cluster.replicas().size() * CausalOracle.KEYS.size();
+        cluster.await(3_000, () -> replies.size() == calls && shares().equals(wantedShares));
     }
 
     /** How many shares each key has at the first replica. */
