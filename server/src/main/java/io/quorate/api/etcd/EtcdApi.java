@@ -166,9 +166,9 @@ public final class EtcdApi {
                 (call, _) ->
                         ServerCalls.asyncBidiStreamingCall(
                                 responses -> new KeepAliveStream(call, stream(responses))));
-        ofData(LockGrpc.getLockMethod(), EtcdLocks::lock);
+        ofLockQueue(LockGrpc.getLockMethod(), EtcdLocks::lock);
         ofData(LockGrpc.getUnlockMethod(), EtcdLocks::unlock);
-        ofData(ElectionGrpc.getCampaignMethod(), EtcdLocks::campaign);
+        ofLockQueue(ElectionGrpc.getCampaignMethod(), EtcdLocks::campaign);
         ofData(ElectionGrpc.getProclaimMethod(), EtcdLocks::proclaim);
         ofData(ElectionGrpc.getLeaderMethod(), EtcdLocks::leader);
         ofData(ElectionGrpc.getResignMethod(), EtcdLocks::resign);
@@ -356,6 +356,26 @@ public final class EtcdApi {
                         call.waits()
                                 .isAdmittedLocally()
                                 .thenCompose(_ -> serve.apply(call, request)));
+    }
+
+    /**
+     * Like {@link #ofData}, for a method that waits in the queue of a lock. Even a member without a
+     * replica translates such a call, and forwards only its steps. So the member that the client
+     * called knows the client's queue entry, and keeps or removes it when a replica stops.
+     */
+    private <Q, A extends Message> void ofLockQueue(
+            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        BiConsumer<EtcdUnaryCall<Q, A>, Q> translate =
+                (unary, request) -> {
+                    EtcdCall call = unary.call;
+                    unary.respondWith(
+                            call.node().isLocal()
+                                    ? call.waits()
+                                            .isAdmitted()
+                                            .thenCompose(_ -> serve.apply(call, request))
+                                    : serve.apply(call, request));
+                };
+        add(method, (call, client, _) -> new EtcdUnaryCall<>(call, client, translate));
     }
 
     /**

@@ -80,7 +80,8 @@ final class EtcdCall {
 
     /** Builds an etcd response header that has the revision of the given Quorate header. */
     Etcd.ResponseHeader header(ResponseHeader own) {
-        return node.header(own.getRevision());
+        Etcd.ResponseHeader header = node.header(own.getRevision());
+        return node.isLocal() ? header : header.toBuilder().setRaftTerm(own.getTerm()).build();
     }
 
     Etcd.HeaderResponse acknowledge() {

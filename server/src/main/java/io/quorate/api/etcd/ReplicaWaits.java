@@ -50,9 +50,10 @@ record ReplicaWaits(EtcdCall call) {
      * wait fails, as during an election or when this node lags. The write stays committed.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // If the replica has moved to another member, do not wait: the client's next calls are
+        // If this node has no replica, or no longer, do not wait: the client's next calls are
         // forwarded to the leader, which has the write.
-        if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
+        if (node().revision() >= revision || !node().isLocal() || !node().group().serves())
+            return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
                 ReadCallback.of(

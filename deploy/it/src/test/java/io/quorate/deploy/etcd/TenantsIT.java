@@ -61,6 +61,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Keyspaces as whole etcds, chosen by a port, a header or a user's home. */
@@ -199,6 +200,37 @@ class TenantsIT {
         aWatchResumesAfterAMove(shop);
         savesOutliveACompactionAndAMove();
         healthIsThatOfTheOwnGroup();
+    }
+
+    @Test
+    void aWaiterAtAMemberWithoutAReplicaGetsItsLockAfterTheReplicaRestarts() throws Exception {
+        start();
+        kvctl(0, "keyspace create shop --group new --copies 1");
+        KvdNode holder = cluster.node(holder());
+        var shop = opened(new EtcdClient(ports.get(others().getFirst().id())));
+        EtcdLock.LockResponse held = lock(shop);
+        var waiter = CompletableFuture.supplyAsync(() -> lock(shop), Thread::startVirtualThread);
+        Eventually.holds(() -> assertEquals(2, shop.range(EtcdClient.prefix("k/")).getCount()));
+
+        assertEquals(0, holder.terminate());
+        cluster.start(holder, "--etcd-listen=shop=" + ports.get(holder.id()));
+        holder.awaitReady();
+        var unlock = EtcdLock.UnlockRequest.newBuilder().setKey(held.getKey()).build();
+        Eventually.holds(() -> shop.call(LockGrpc.getUnlockMethod(), unlock));
+
+        EtcdLock.LockResponse next = waiter.get();
+        Etcd.RangeResponse queue = shop.range(EtcdClient.prefix("k/"));
+        assertEquals(1, queue.getCount());
+        assertEquals(queue.getKvs(0).getKey(), next.getKey());
+        assertEquals(queue.getHeader(), next.getHeader());
+    }
+
+    private static EtcdLock.LockResponse lock(EtcdClient client) {
+        var grant = Etcd.LeaseGrantRequest.newBuilder().setTTL(600).build();
+        long lease = client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
+        return client.call(
+                LockGrpc.getLockMethod(),
+                EtcdLock.LockRequest.newBuilder().setName(KEY).setLease(lease).build());
     }
 
     private void theQuotaRaisesAnAlarm(EtcdClient shop) {
