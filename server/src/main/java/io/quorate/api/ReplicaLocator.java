@@ -1,6 +1,7 @@
 package io.quorate.api;
 
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.forward.CallRoute;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
@@ -49,6 +50,12 @@ public record ReplicaLocator(
                 .sorted(Comparator.comparing(node -> isRead && isInOtherSite.test(node)))
                 .flatMap(node -> connected.apply(node).stream())
                 .findFirst();
+    }
+
+    /** Whether the node of a route seems down, while another node leads the route's group. */
+    public boolean isStale(CallRoute.Replica<?, ?> route) {
+        return !reports.isUp(route.node().id())
+                && leader(route.group(), route.replicas()).isPresent();
     }
 
     /**

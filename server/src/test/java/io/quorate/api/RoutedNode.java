@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
@@ -54,6 +55,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -69,10 +71,17 @@ final class RoutedNode implements AutoCloseable {
 
     final Set<String> inOtherSite = new HashSet<>();
 
+    /** The members that n2 has found dead. */
+    private final Set<String> dead = ConcurrentHashMap.newKeySet();
+
+    /** The members that take calls and answer none, with what happens once a call waits there. */
+    private final Map<String, Runnable> frozen = new ConcurrentHashMap<>();
+
     private final TestEventLoop loop = new TestEventLoop();
     private final List<Server> others = new ArrayList<>();
     private final Map<Integer, String> leaders = new HashMap<>();
-    private final NodeReports reports = new NodeReports(() -> 0, _ -> true, 1);
+    private final NodeReports reports =
+            new NodeReports(() -> 0, node -> !dead.contains(node.name()), 1);
     private final ForwardingChannels channels =
             new ForwardingChannels(loop.loop, 1, ByteBufAllocator.DEFAULT, PlainPorts.DIALLER);
     private final Members members;
@@ -123,10 +132,23 @@ final class RoutedNode implements AutoCloseable {
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .addServices(services(place))
+                        .intercept(unlessFrozen(id))
                         .build()
                         .start();
         others.add(server);
         return "127.0.0.1:" + server.getPort();
+    }
+
+    private ServerInterceptor unlessFrozen(String id) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (!frozen.containsKey(id)) return next.startCall(call, headers);
+                loop.loop.execute(frozen.get(id));
+                return new ServerCall.Listener<>() {};
+            }
+        };
     }
 
     private static List<ServerServiceDefinition> services(Function<Metadata, String> place) {
@@ -212,6 +234,17 @@ final class RoutedNode implements AutoCloseable {
                         DiskUsage.UNKNOWN,
                         true,
                         new TreeMap<>(Map.of(new GroupId(group), replica))));
+    }
+
+    /** Freezes a group's leader. Once a call waits there, n2 learns of its death and successor. */
+    void freezeLeader(int group, String leader, String successor) {
+        elect(group, leader);
+        frozen.put(
+                leader,
+                () -> {
+                    dead.add(leader);
+                    elect(group, successor);
+                });
     }
 
     void stop() {

@@ -104,6 +104,15 @@ final class RouterTest {
         assertEquals("NOT_LEADER n4", put("far"));
     }
 
+    /** The frozen member still answers pings, so nothing else would end the read. */
+    @Test
+    void aReadEndsWhenItsReplicaIsFoundDeadAndAnotherLeads() throws InterruptedException {
+        node.add("far", placedOn("n1", "n3", "n4"));
+        node.freezeLeader(2, "n1", "n3");
+        assertEquals("NO_LEADER", get("far"));
+        assertEquals("n3 group 2", get("far"));
+    }
+
     @Test
     void aNodeThatStopsForwardsNoMore() throws InterruptedException {
         node.elect(1, "n1");

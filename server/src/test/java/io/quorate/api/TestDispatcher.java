@@ -105,19 +105,21 @@ public final class TestDispatcher {
             ForwardingChannels channels,
             Cluster cluster) {
         PeerDirectory peers = TestPeers.directory();
-        var forwarder = new Forwarder(channels, peers, SELF);
+        var replicas =
+                new ReplicaLocator(
+                        SELF,
+                        cluster.reports,
+                        node -> cluster.members.get().find(node),
+                        cluster.isInOtherSite,
+                        () -> Zones.NONE);
+        var forwarder = new Forwarder(channels, peers, SELF, replicas::isStale);
         var router =
                 new Router(
                         cluster.directory,
                         cluster.members,
                         access.rights(),
                         peers,
-                        new ReplicaLocator(
-                                SELF,
-                                cluster.reports,
-                                node -> cluster.members.get().find(node),
-                                cluster.isInOtherSite,
-                                () -> Zones.NONE),
+                        replicas,
                         new PartitionSplitter(
                                 cluster.directory, loop, forwarder, 1, SELF, new GrpcErrors(peers)),
                         List.of());

@@ -150,6 +150,13 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         if (!sendTracer.wasSent) cancel("no connection to the leader");
     }
 
+    /**
+     * Stops waiting for the leader. The client gets the same error as after a broken connection.
+     */
+    void abandon() {
+        if (!isCancelled && !hasEnded) cancel("the member that has the call seems to be down");
+    }
+
     private void cancel(String why) {
         isOpen = false;
         isCancelled = true;

@@ -11,10 +11,13 @@ import io.quorate.peer.PeerDirectory;
 import io.quorate.replica.api.Failure;
 import io.quorate.wire.KeyspaceHeader;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -43,19 +46,35 @@ public final class Forwarder {
     private static final Set<Metadata.Key<?>> FOR_REPLICAS =
             Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);
 
+    /** How often the routes of the reads that wait at replicas are checked. */
+    private static final long ROUTE_CHECK_MILLIS = 250;
+
     private final ForwardingChannels channels;
     private final PeerDirectory peers;
     private final NodeId self;
+    private final Predicate<CallRoute.Replica<?, ?>> isStale;
 
     /** The forwarded streams that are open, so that a shutdown can end them in order. */
     private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
 
+    /** The open reads and read-only streams that went to a replica, because this node has none. */
+    private final Map<ForwardedCall<?, ?>, CallRoute.Replica<?, ?>> reads = new LinkedHashMap<>();
+
+    private boolean isCheckingRoutes;
     private boolean isStopping;
 
-    public Forwarder(ForwardingChannels channels, PeerDirectory peers, NodeId self) {
+    /**
+     * {@code isStale} tells whether a route leads to a dead node, though its group has a leader.
+     */
+    public Forwarder(
+            ForwardingChannels channels,
+            PeerDirectory peers,
+            NodeId self,
+            Predicate<CallRoute.Replica<?, ?>> isStale) {
         this.channels = channels;
         this.peers = peers;
         this.self = self;
+        this.isStale = isStale;
     }
 
     /** Starts a call on its route. Throws a gRPC error if the other member cannot be dialled. */
@@ -117,10 +136,44 @@ public final class Forwarder {
     }
 
     private <Q, A> ForwardedCall<Q, A> track(ForwardedCall<Q, A> call, CallRoute<Q, A> route) {
-        if (call.isUnary()) return call;
-        streams.put(call, route);
-        call.onEnd(() -> streams.remove(call));
+        if (!call.isUnary()) streams.put(call, route);
+        if (route instanceof CallRoute.Replica<Q, A> replica && replica.isRead()) {
+            reads.put(call, replica);
+            scheduleRouteCheck();
+        } else if (call.isUnary()) {
+            return call;
+        }
+        call.onEnd(() -> {
+            streams.remove(call);
+            reads.remove(call);
+        });
         return call;
+    }
+
+    private void scheduleRouteCheck() {
+        if (isCheckingRoutes || reads.isEmpty()) return;
+        isCheckingRoutes = true;
+        var _ =
+                channels.loop.schedule(
+                        this::checkRoutes, ROUTE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Abandons the reads that wait at a frozen or vanished replica, so that they can be repeated at
+     * the group's new leader. The connection's pings would end them only after 20 seconds. A write
+     * waits that long, because its replica may still answer, and it cannot be repeated.
+     */
+    private void checkRoutes() {
+        isCheckingRoutes = false;
+        List<ForwardedCall<?, ?>> stale = new ArrayList<>();
+        reads.forEach((call, route) -> {
+            if (isStale.test(route)) stale.add(call);
+        });
+        for (ForwardedCall<?, ?> call : stale) {
+            reads.remove(call);
+            call.abandon();
+        }
+        scheduleRouteCheck();
     }
 
     /**

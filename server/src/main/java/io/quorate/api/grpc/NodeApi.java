@@ -72,7 +72,10 @@ public final class NodeApi {
         var errors = new GrpcErrors(context.links().directory());
         grpcServices.add(health.bind());
         channels = new ForwardingChannels(loop, self.clusterId(), context.memory().buffers(), tls);
-        var forwarder = new Forwarder(channels, context.links().directory(), self.node());
+        ReplicaLocator replicas = newReplicaLocator();
+        var forwarder =
+                new Forwarder(
+                        channels, context.links().directory(), self.node(), replicas::isStale);
         partitions =
                 new PartitionSplitter(
                         context.localGroups()::directory,
@@ -82,7 +85,8 @@ public final class NodeApi {
                         self.node(),
                         errors);
         dispatcher =
-                new Dispatcher(newHeaderChecks(errors), context.access(), newRouter(), forwarder);
+                new Dispatcher(
+                        newHeaderChecks(errors), context.access(), newRouter(replicas), forwarder);
         etcd =
                 new EtcdApi(
                         loop,
@@ -94,15 +98,18 @@ public final class NodeApi {
                         context.diskBytes());
     }
 
-    private Router newRouter() {
+    private ReplicaLocator newReplicaLocator() {
         LocalGroups local = context.localGroups();
-        var replicas =
-                new ReplicaLocator(
-                        context.links().self().node(),
-                        local.placement().reports(),
-                        context.links()::connectedMember,
-                        local.standby()::isFar,
-                        () -> local.directory().zones());
+        return new ReplicaLocator(
+                context.links().self().node(),
+                local.placement().reports(),
+                context.links()::connectedMember,
+                local.standby()::isFar,
+                () -> local.directory().zones());
+    }
+
+    private Router newRouter(ReplicaLocator replicas) {
+        LocalGroups local = context.localGroups();
         return new Router(
                 local::directory,
                 () -> local.groups().get().getFirst().engineView().members(),

@@ -86,7 +86,8 @@ final class SplitCallTest {
         var budget = new MergeBudget(9, "parts", new GrpcErrors(TestPeers.directory()));
         return new SplitCall<>(
                 loop,
-                new PartDispatcher(router, new Forwarder(channels, TestPeers.directory(), SELF)),
+                new PartDispatcher(
+                        router, new Forwarder(channels, TestPeers.directory(), SELF, _ -> false)),
                 (ServerCallStreamObserver<A>) responses,
                 budget.new Claim(KEYSPACE.first()),
                 budget.new Claim(KEYSPACE.first()));
