@@ -16,6 +16,7 @@ import io.quorate.core.access.User;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.RemoteEnd;
@@ -93,6 +94,7 @@ public final class AccessControl {
     private boolean isOpen;
     private boolean requiresUsers;
     private long authorizedVersion;
+    private Members authorizedMembers = Members.NONE;
     private long ticks;
     private long awaitedIndex;
 
@@ -237,8 +239,8 @@ public final class AccessControl {
     }
 
     /**
-     * Authorizes open streams again: all of them if the rights have changed, and otherwise, once a
-     * second, those whose credential has expired.
+     * Authorizes open streams again: all of them if the rights or members have changed, and
+     * otherwise, once a second, those whose credential has expired.
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
@@ -254,10 +256,17 @@ public final class AccessControl {
         if (oidc.isPresent() && ticks % TICKS_PER_MINUTE == 0)
             limiter.ifPresent(UserLimiter::forgetIdleExternalUsers);
         boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
-        if (!isChanged && !isExpiryDue) return;
+        boolean areAllDue = haveMembersChanged() || isChanged;
+        if (!areAllDue && !isExpiryDue) return;
         for (OpenStream stream : List.copyOf(streams)) {
-            if (isChanged || stream.hasExpired()) stream.reauthorize();
+            if (areAllDue || stream.hasExpired()) stream.reauthorize();
         }
+    }
+
+    private boolean haveMembersChanged() {
+        Members before = authorizedMembers;
+        authorizedMembers = cluster.map(EngineView::members).orElse(Members.NONE);
+        return !authorizedMembers.equals(before);
     }
 
     private void warnIfOpen() {

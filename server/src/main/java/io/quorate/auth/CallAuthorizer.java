@@ -304,11 +304,14 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Checks only the credential, not the permissions. If a watch loses its permission, the replica
-     * itself ends the watch, at exactly the revision of that change.
+     * Checks only the credential and the forwarding member, not the permissions. If a watch loses
+     * its permission, the replica itself ends the watch, at exactly the revision of that change.
      */
     public Verdict checkCredential() {
-        return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
+        if (!areUsersOn()) return whileUsersAreOff();
+        if (port != Port.CLIENTS && !node.isMember(remote))
+            return new Verdict.Refused(AccessErrors.notMember());
+        return identify().orElse(ALLOWED);
     }
 
     /**

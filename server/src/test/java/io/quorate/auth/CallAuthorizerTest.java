@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -205,6 +206,47 @@ final class CallAuthorizerTest {
         remote = LOOPBACK;
         assertPasses(SIGNED_IN + " OBSERVE FIRST_USER", forwarded);
         assertPasses("MEMBER SIGNED_IN_OR_NODE", new Metadata());
+    }
+
+    @Test
+    void aForwardedWatchEndsWhenItsMemberIsRemoved() {
+        node.enable();
+        var _ = node.addUser("app", Grant.of(Right.READ));
+        var forwarded = new Metadata();
+        new CallerHeader(node.privileges("app").user().caller(), "").addTo(forwarded);
+        node.setMembers("n1", "n2");
+        port = Port.PEERS;
+        remote =
+                new RemoteEnd(
+                        AFAR,
+                        "192.0.2.1",
+                        true,
+                        Optional.of("n2"),
+                        Optional.empty(),
+                        List.of("ab"));
+        CallAuthorizer watch = authorizer(AccessPolicy.ACCESS_KEYS, forwarded);
+        List<Class<?>> verdicts = new ArrayList<>();
+        node.access.tick();
+        node.access.opened(
+                new AccessControl.OpenStream() {
+                    @Override
+                    public boolean hasExpired() {
+                        return false;
+                    }
+
+                    @Override
+                    public void reauthorize() {
+                        verdicts.add(watch.checkCredential().getClass());
+                    }
+                });
+
+        node.setMembers("n1", "n2", "n3");
+        node.access.tick();
+        node.access.tick();
+        node.setMembers("n1", "n3");
+        node.access.tick();
+
+        assertEquals(List.of(Verdict.Allowed.class, Verdict.Refused.class), verdicts);
     }
 
     @Test

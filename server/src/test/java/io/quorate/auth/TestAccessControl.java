@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.quorate.api.group.FakeReplica;
 import io.quorate.call.SilentCallListener;
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Grant;
 import io.quorate.core.access.Privileges;
@@ -17,6 +18,8 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
@@ -30,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The access control of one node, over the real state of group 1. The test's thread is the event
@@ -72,6 +76,29 @@ public final class TestAccessControl implements AutoCloseable {
     public void runLoop() {
         while (!loop.isEmpty()) loop.remove().run();
     }
+
+    /** Makes these nodes the cluster's members, without a leader. */
+    void setMembers(String... names) {
+        var addresses = new TreeMap<NodeId, String>();
+        for (String name : names) addresses.put(new NodeId(name), name + ":7201");
+        access.follow(
+                new Follower(
+                        EngineStatus.Role.FOLLOWER,
+                        1,
+                        Optional.empty(),
+                        0,
+                        0,
+                        Members.ofVoters(addresses)));
+    }
+
+    private record Follower(
+            EngineStatus.Role role,
+            long round,
+            Optional<NodeId> leader,
+            long commitIndex,
+            long lastIndex,
+            Members members)
+            implements EngineView {}
 
     /** Turns authentication on, and leaves anonymous callers no right. */
     public void enable() {
