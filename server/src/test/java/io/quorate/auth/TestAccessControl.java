@@ -19,7 +19,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.FakeEngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
@@ -77,28 +77,16 @@ public final class TestAccessControl implements AutoCloseable {
         while (!loop.isEmpty()) loop.remove().run();
     }
 
-    /** Makes these nodes the cluster's members, without a leader. */
+    /** Makes these nodes the cluster's members. */
     void setMembers(String... names) {
         var addresses = new TreeMap<NodeId, String>();
         for (String name : names) addresses.put(new NodeId(name), name + ":7201");
         access.follow(
-                new Follower(
+                new FakeEngineView(
                         EngineStatus.Role.FOLLOWER,
-                        1,
-                        Optional.empty(),
-                        0,
-                        0,
+                        addresses.firstKey(),
                         Members.ofVoters(addresses)));
     }
-
-    private record Follower(
-            EngineStatus.Role role,
-            long round,
-            Optional<NodeId> leader,
-            long commitIndex,
-            long lastIndex,
-            Members members)
-            implements EngineView {}
 
     /** Turns authentication on, and leaves anonymous callers no right. */
     public void enable() {
