@@ -368,12 +368,11 @@ public final class EtcdApi {
         BiConsumer<EtcdUnaryCall<Q, A>, Q> translate =
                 (unary, request) -> {
                     EtcdCall call = unary.call;
-                    unary.respondWith(
+                    CompletableFuture<Void> admitted =
                             call.node().isLocal()
-                                    ? call.waits()
-                                            .isAdmitted()
-                                            .thenCompose(_ -> serve.apply(call, request))
-                                    : serve.apply(call, request));
+                                    ? call.waits().isAdmitted()
+                                    : CompletableFuture.completedFuture(null);
+                    unary.respondWith(admitted.thenCompose(_ -> serve.apply(call, request)));
                 };
         add(method, (call, client, _) -> new EtcdUnaryCall<>(call, client, translate));
     }

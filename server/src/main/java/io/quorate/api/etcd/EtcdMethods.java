@@ -82,7 +82,7 @@ public final class EtcdMethods {
 
     /**
      * Whether this etcd method needs a replica of the keyspace, so that a node without one forwards
-     * the call.
+     * the call. Lock and Campaign count, because members of release 0.4.0 forward them.
      */
     static boolean isForwarded(MethodDescriptor<?, ?> method) {
         return OF_REPLICA.contains(method.getServiceName())
