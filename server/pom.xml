@@ -155,8 +155,8 @@
           </archive>
         </configuration>
         <executions>
-          <!-- The operations campaign uses the same identity provider, and the simulator the
-               same way into restores and recoveries. -->
+          <!-- The process tests use the same identity provider and wait for blob files, and the
+               simulator uses the same way into restores and recoveries. -->
           <execution>
             <id>test-provider</id>
             <goals>
@@ -167,6 +167,7 @@
               <skip>false</skip>
               <archive combine.self="override"/>
               <includes>
+                <include>io/quorate/adapter/rocks/BlobFamily*</include>
                 <include>io/quorate/boot/TestProvider*</include>
                 <include>io/quorate/boot/recovery/BackupFiles*</include>
                 <include>io/quorate/boot/recovery/SoleSurvivorRecords*</include>

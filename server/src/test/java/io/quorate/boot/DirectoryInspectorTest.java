@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorate.adapter.rocks.BlobFamily;
 import io.quorate.adapter.tls.Await;
 import io.quorate.api.inspect.Inspection;
 import io.quorate.boot.config.KvdCommandLine;
@@ -48,11 +49,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -141,12 +140,7 @@ class DirectoryInspectorTest {
                 "the store separates large values",
                 () -> {
                     client.put(Bytes.utf8("large"), large);
-                    try {
-                        return read(largest(data.resolve("store"), "OPTIONS.*"))
-                                .contains("\"values\"");
-                    } catch (UncheckedIOException | NoSuchFileException replacedMeanwhile) {
-                        return false;
-                    }
+                    return BlobFamily.isReady(data.resolve("store"));
                 });
         client.put(Bytes.utf8("large"), large);
         client.put(Bytes.utf8("large"), large);

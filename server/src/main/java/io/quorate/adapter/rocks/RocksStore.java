@@ -58,6 +58,9 @@ public final class RocksStore implements Store {
 
     private static final long LOCK_POLL_NANOS = 10_000_000;
 
+    /** The name of the thread that creates the family VALUES. */
+    static final String VALUES_THREAD = "values";
+
     private static final Pattern MISSING_FILE =
             Pattern.compile("read(ing)?: .*: No such file or directory");
 
@@ -120,7 +123,7 @@ public final class RocksStore implements Store {
         if (valueBytes < Limits.LARGE_VALUE_BYTES_MIN) return false;
         if (has(ColumnFamily.VALUES)) return true;
         if (isAddingValues.compareAndSet(false, true))
-            Thread.ofPlatform().name("values").daemon().start(this::addValues);
+            Thread.ofPlatform().name(VALUES_THREAD).daemon().start(this::addValues);
         return false;
     }
 

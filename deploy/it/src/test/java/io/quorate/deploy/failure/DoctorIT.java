@@ -3,6 +3,7 @@ package io.quorate.deploy.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.adapter.rocks.BlobFamily;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
@@ -261,6 +262,12 @@ class DoctorIT {
             cluster.awaitNewestVersion();
             String create = "keyspace create logs --group new" + (isPlaced ? " --copies 3" : "");
             cluster.kvctl(0, create.split(" ", -1));
+            KvdNode last = cluster.node("n3");
+            Path store = last.dataDir().resolve("groups/2");
+            Eventually.holds(() -> {
+                client.keyspace("logs").put(Bytes.utf8("large"), Bytes.wrap(new byte[8 << 10]));
+                assertTrue(BlobFamily.isReady(store));
+            });
             var random = new Random(1);
             byte[] value = new byte[1 << 20];
             for (int i = 0; i < 8; i++) {
@@ -271,7 +278,6 @@ class DoctorIT {
             }
             cluster.kvctl(0, "put", "a", "1", "--keyspace", "logs");
             cluster.kvctl(0, "put", "kept", "1");
-            KvdNode last = cluster.node("n3");
             String address = last.clientAddress();
             Eventually.holds(
                     () -> kvctl(address, "get a --keyspace logs --consistency eventual").expect(0));
@@ -280,7 +286,7 @@ class DoctorIT {
             List<KvdNode> others = List.of(cluster.node("n1"), cluster.node("n2"));
             switch (corruption) {
                 case DIVERGED -> RowCorruptor.diverge(last, 2);
-                case WRONG_CHECKSUM -> flipBitOfLargeValue(last.dataDir().resolve("groups/2"));
+                case WRONG_CHECKSUM -> flipBitOfLargeValue(store);
                 case WRONG_ROWS -> {
                     RowCorruptor.flipRow(last, 2);
                     KvdNode.killAtOnce(others);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.adapter.rocks.BlobFamily;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.KeyValue;
@@ -289,9 +290,7 @@ class FlippedBitIT {
     private void awaitBlobFiles(KvClient keyspace, String name) {
         Eventually.holds(() -> {
             keyspace.put(Bytes.utf8("large"), Bytes.utf8(" ".repeat(PAGE_BYTES)));
-            assertTrue(
-                    BitFlipper.files(store(name), "OPTIONS-[0-9]+").stream()
-                            .anyMatch(file -> BitFlipper.read(file).contains("\"values\"")));
+            assertTrue(BlobFamily.isReady(store(name)));
         });
     }
 
