@@ -7,6 +7,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.causal.ContextSigner;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
@@ -39,8 +40,28 @@ final class DataTypeClients {
     private static final int COPIES = 3;
     private static final List<String> ELEMENTS = List.of("x", "y", "z");
 
+    /** How long replicas at rest get to close the gaps in their version vectors. */
+    private static final long GAP_MILLIS = 20_000;
+
     /** A write that is done, with what it has observed. */
     private record Done(Access access, Dot dot, DotSet context) {}
+
+    /**
+     * An increment that is done.
+     *
+     * @param seenBefore its replica's version vector when it was sent
+     * @param retired the write ids that nobody issues any more
+     */
+    private record Increment(RingMember replica, DotSet seenBefore, DotSet retired) {
+
+        boolean foundGapsClosed() {
+            return seenBefore.covers(retired);
+        }
+
+        boolean areGapsClosed() {
+            return replica.clock().seen().covers(retired);
+        }
+    }
 
     private final RingView<?> cluster;
     private final Timeline time;
@@ -271,27 +292,47 @@ final class DataTypeClients {
         }
     }
 
-    /** One increment at each replica of a ring at rest leaves one share for each. */
+    /**
+     * One increment at each replica of a ring at rest leaves one share for each. An increment
+     * merges no old share while the gap of a restart or a removal is open, and only the increment's
+     * write id shows whether a restart has left one. So only after such a gap is it repeated.
+     */
     void requireBoundedState() {
         if (!isCounter) return;
+        List<Increment> first = incrementEverywhere();
+        if (!first.stream().allMatch(Increment::foundGapsClosed)) {
+            cluster.await(GAP_MILLIS, () -> first.stream().allMatch(Increment::areGapsClosed));
+            incrementEverywhere();
+        }
         List<Integer> wanted =
                 Collections.nCopies(CausalOracle.KEYS.size(), cluster.replicas().size());
-        incrementEverywhereAndAwait(wanted);
-        // An increment merges no old share while the gap of a restart or a removal is open, which
-        // the replicas' clocks need not show. The first wait has given all gaps time to close.
-        if (!shares().equals(wanted)) incrementEverywhereAndAwait(wanted);
+        cluster.await(3_000, () -> shares().equals(wanted));
         assertEquals(wanted, shares());
     }
 
-    private void incrementEverywhereAndAwait(List<Integer> wantedShares) {
-        List<RingReply> replies = new ArrayList<>();
+    private List<Increment> incrementEverywhere() {
+        List<Increment> ended = new ArrayList<>();
         for (RingMember replica : cluster.replicas()) {
+            DotSet seen = replica.clock().seen();
+            Consumer<RingReply> record =
+                    reply -> {
+                        if (reply instanceof RingReply.Done(RingReply.Receipt receipt, _, _))
+                            ended.add(new Increment(replica, seen, retiredAt(receipt.dot())));
+                    };
             for (Bytes key : CausalOracle.KEYS)
-                cluster.callHealed(
-                        replica, request(key, new Mutation.Increment(0), 1), replies::add);
+                cluster.callHealed(replica, request(key, new Mutation.Increment(0), 1), record);
         }
         int calls = cluster.replicas().size() * CausalOracle.KEYS.size();
-        cluster.await(3_000, () -> replies.size() == calls && shares().equals(wantedShares));
+        cluster.await(1_000, () -> ended.size() == calls);
+        return ended;
+    }
+
+    /** The write ids of removed replicas, and those of the writer from before its last start. */
+    private DotSet retiredAt(Dot write) {
+        return IntStream.range(0, cluster.ring.seats().size())
+                .filter(seat -> cluster.ring.stage(seat) == Ring.Stage.GONE)
+                .mapToObj(DotSet::ofSeat)
+                .reduce(DotSet.before(write.seat(), write.incarnation()), DotSet::with);
     }
 
     /** How many shares each key has at the first replica. */
