@@ -68,15 +68,19 @@ final class CampaignRunner {
         return result.counts();
     }
 
-    /** Runs a scenario under each of its engines, from the run with the number {@code first} on. */
-    static CoverageCounts runWithoutFailure(Scenario scenario, long first, int runs) {
+    /**
+     * Runs a scenario under each of its engines, from the run with the number {@code first} on.
+     * Adds what the runs meet to {@code counts}, and returns the descriptions of their failures.
+     */
+    static List<String> run(Scenario scenario, long first, int runs, CoverageCounts counts) {
         int threads = Runtime.getRuntime().availableProcessors();
-        var counts = new CoverageCounts();
-        for (EngineKind engine : scenario.engines())
-            counts.add(
-                    runWithoutFailure(
-                            engine, scenario.seed(first), scenario.stride(), runs, threads));
-        return counts;
+        List<String> failures = new ArrayList<>();
+        for (EngineKind engine : scenario.engines()) {
+            Result result = run(engine, scenario.seed(first), scenario.stride(), runs, threads);
+            counts.add(result.counts());
+            failures.addAll(result.describeFailures(engine));
+        }
+        return failures;
     }
 
     /** Runs seeds under each engine, and demands that they meet some situations. */

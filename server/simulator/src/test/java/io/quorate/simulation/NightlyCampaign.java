@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.core.engine.EngineKind;
 import io.quorate.simulation.world.CoverageCounts;
 
 import org.junit.jupiter.api.Test;
@@ -32,27 +31,15 @@ final class NightlyCampaign {
         for (long first = Long.getLong("quorate.seed", 1);
                 failures.size() < CampaignRunner.FAILURES_MAX && budget.allowsAnother(1);
                 first += SEEDS_PER_TURN) {
-            for (Scenario scenario : Scenario.values()) runTurn(scenario, first);
+            for (Scenario scenario : Scenario.values()) {
+                CoverageCounts met = counts.computeIfAbsent(scenario, _ -> new CoverageCounts());
+                failures.addAll(CampaignRunner.run(scenario, first, SEEDS_PER_TURN, met));
+            }
         }
         counts.forEach((scenario, met) ->
                 System.out.printf(
                         "%s: %d runs, which never met %s%n",
                         scenario.word(), met.seeds(), scenario.missedBy(met)));
         assertEquals(List.of(), failures);
-    }
-
-    private void runTurn(Scenario scenario, long first) {
-        int threads = Runtime.getRuntime().availableProcessors();
-        for (EngineKind engine : scenario.engines()) {
-            CampaignRunner.Result result =
-                    CampaignRunner.run(
-                            engine,
-                            scenario.seed(first),
-                            scenario.stride(),
-                            SEEDS_PER_TURN,
-                            threads);
-            counts.computeIfAbsent(scenario, _ -> new CoverageCounts()).add(result.counts());
-            failures.addAll(result.describeFailures(engine));
-        }
     }
 }

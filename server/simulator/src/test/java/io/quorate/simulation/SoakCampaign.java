@@ -40,7 +40,8 @@ final class SoakCampaign {
                         .toList();
         int start = slice.start(scenario.soakSeeds);
         int count = slice.end(scenario.soakSeeds) - start;
-        CoverageCounts counts = CampaignRunner.runWithoutFailure(scenario, SEED + start, count);
+        var counts = new CoverageCounts();
+        assertEquals(List.of(), CampaignRunner.run(scenario, SEED + start, count, counts));
         Files.writeString(files.get(slice.number() - 1), counts.line());
         if (!files.stream().allMatch(Files::exists)) return;
 
