@@ -54,7 +54,7 @@ import java.util.function.Supplier;
  *
  * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
  * routed in the two steps above. Outside the default keyspace, {@link #routeEtcd} first says on
- * which node that translation runs.
+ * which node that translation runs. {@code EtcdMethods} says which methods need a replica.
  *
  * <p>A quorum keyspace has no leader, so every node takes its calls. Its protocol then passes each
  * write to a replica ({@code core.dynamo.WriteForwarder}).

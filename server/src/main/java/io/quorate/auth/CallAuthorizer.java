@@ -258,7 +258,6 @@ public final class CallAuthorizer {
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
         authorizedVersion = accounts().version();
-        boolean isOfPeer = port != Port.CLIENTS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
@@ -269,9 +268,8 @@ public final class CallAuthorizer {
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
-        if (isOfPeer && !node.isMember(remote))
-            return new Verdict.Refused(AccessErrors.notMember());
-        if (isOfPeer && !isForwarded) return ofNode();
+        if (isOfNonMember()) return new Verdict.Refused(AccessErrors.notMember());
+        if (port != Port.CLIENTS && !isForwarded) return ofNode();
         KnownRights known = node.rights();
         return switch (policy) {
             case ACCESS_OPEN -> group().isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);
@@ -309,9 +307,13 @@ public final class CallAuthorizer {
      */
     public Verdict checkCredential() {
         if (!areUsersOn()) return whileUsersAreOff();
-        if (port != Port.CLIENTS && !node.isMember(remote))
-            return new Verdict.Refused(AccessErrors.notMember());
+        if (isOfNonMember()) return new Verdict.Refused(AccessErrors.notMember());
         return identify().orElse(ALLOWED);
+    }
+
+    /** Whether the call came to the peer port from a node that is no member of the cluster. */
+    private boolean isOfNonMember() {
+        return port != Port.CLIENTS && !node.isMember(remote);
     }
 
     /**

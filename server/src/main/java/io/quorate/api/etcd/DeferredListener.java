@@ -40,7 +40,7 @@ final class DeferredListener<Q> extends ServerCall.Listener<Q> {
         var _ =
                 step.whenComplete((result, why) -> {
                     if (deferred.isOver) return;
-                    if (why != null) Responses.refuse(call, EtcdApi.status(why));
+                    if (why != null) Responses.refuse(call, EtcdErrors.status(why));
                     else context.run(() -> deferred.begin(start.apply(result)));
                 });
         return deferred;

@@ -144,7 +144,7 @@ final class EtcdCall {
         var _ =
                 step.thenRun(unlessEnded)
                         .whenComplete((_, why) -> {
-                            if (why != null) fail(responses, EtcdApi.status(why));
+                            if (why != null) fail(responses, EtcdErrors.status(why));
                         });
     }
 

@@ -163,7 +163,7 @@ final class EtcdCluster {
     /** Reports only this member's own NOSPACE alarm, which is raised and cleared automatically. */
     static CompletableFuture<Etcd.AlarmResponse> alarm(EtcdCall call, Etcd.AlarmRequest request) {
         if (request.getAction() == Etcd.AlarmRequest.AlarmAction.ACTIVATE)
-            throw EtcdApi.unimplemented("an alarm cannot be raised by hand");
+            throw EtcdErrors.unimplemented("an alarm cannot be raised by hand");
         return call.ask(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
                 .thenApply(groups -> {
                     var response = Etcd.AlarmResponse.newBuilder().setHeader(call.header());

@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.api.forward.Forwarder;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.CallerHeader;
@@ -20,9 +21,13 @@ import io.quorate.call.memory.CallMeter;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -33,6 +38,8 @@ import java.util.function.Supplier;
  * @param isExcluded whether this node was removed from the cluster, or has lost its disk
  */
 record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterceptor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdErrors.class);
 
     /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
     private static final Set<String> REPEATABLE =
@@ -134,6 +141,22 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         return EtcdCall.authorization(headers).isPresent() || headers.containsKey(CallerHeader.KEY)
                 ? EtcdError.INVALID_TOKEN
                 : EtcdError.NO_USER;
+    }
+
+    static StatusRuntimeException unimplemented(String advice) {
+        return Status.UNIMPLEMENTED
+                .withDescription("Quorate does not serve this call of etcd: " + advice)
+                .asRuntimeException();
+    }
+
+    /** The gRPC error for a failure. An unexpected one is logged, and becomes INTERNAL. */
+    static StatusRuntimeException status(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof StatusRuntimeException status) return status;
+        LOG.error("a call of etcd's API has failed", cause);
+        return Status.INTERNAL
+                .withDescription("the call has failed; see the member's log")
+                .asRuntimeException();
     }
 
     static boolean has(Throwable failure, ErrorReason reason) {

@@ -60,6 +60,8 @@ public final class EtcdMethods {
     private static final Set<String> MAINTAIN_REPLICA =
             Set.of("Status", "Alarm", "Hash", "HashKV", "Defragment");
 
+    private static final Set<String> OF_LOCK_QUEUE = Set.of("Lock", "Campaign");
+
     private static final Set<String> BEFORE_SIGN_IN =
             Set.of("Authenticate", "AuthStatus", "MemberList");
 
@@ -82,12 +84,21 @@ public final class EtcdMethods {
 
     /**
      * Whether this etcd method needs a replica of the keyspace, so that a node without one forwards
-     * the call. Lock and Campaign count, because members of release 0.4.0 forward them.
+     * the call, unless it {@link #waitsInLockQueue}. Members of release 0.4.0 forward those too.
      */
     static boolean isForwarded(MethodDescriptor<?, ?> method) {
         return OF_REPLICA.contains(method.getServiceName())
                 || (MaintenanceGrpc.SERVICE_NAME.equals(method.getServiceName())
                         && MAINTAIN_REPLICA.contains(method.getBareMethodName()));
+    }
+
+    /**
+     * Whether a call of this method waits in the queue of a lock. Even a member without a replica
+     * translates such a call, and forwards only its steps. So the member that the client called
+     * knows the client's queue entry, and keeps or removes it when a replica stops.
+     */
+    static boolean waitsInLockQueue(MethodDescriptor<?, ?> method) {
+        return OF_LOCK_QUEUE.contains(method.getBareMethodName());
     }
 
     /**

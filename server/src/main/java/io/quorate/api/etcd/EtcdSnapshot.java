@@ -51,7 +51,7 @@ final class EtcdSnapshot {
 
     static void send(EtcdCall call, ServerCallStreamObserver<Etcd.SnapshotResponse> responses) {
         if (call.node().keyspace().isDefault())
-            call.fail(responses, EtcdApi.unimplemented("use kvctl snapshot save"));
+            call.fail(responses, EtcdErrors.unimplemented("use kvctl snapshot save"));
         else
             call.whenDone(
                     new EtcdSnapshot(call, responses).run(), responses, responses::onCompleted);

@@ -77,7 +77,7 @@ final class EtcdUnaryCall<Q, A extends Message> extends ServerCall.Listener<Q> {
     private void fail(Throwable failure) {
         if (call.hasEnded()) return;
         call.end();
-        StatusRuntimeException why = EtcdApi.status(failure);
+        StatusRuntimeException why = EtcdErrors.status(failure);
         if (!client.isCancelled()) Responses.refuse(client, why);
     }
 

@@ -68,9 +68,12 @@ record ReplicaWaits(EtcdCall call) {
         return node().availability().isServing() && node().revision() > 0;
     }
 
-    /** Completes when this member may serve keys to the client. */
+    /**
+     * Completes when this member may serve keys to the client. A member without a replica serves
+     * none of its own, and need not wait.
+     */
     CompletableFuture<Void> isAdmitted() {
-        if (isAdmittedNow()) return completedFuture(null);
+        if (!node().isLocal() || isAdmittedNow()) return completedFuture(null);
         return node().availability().admit().thenCompose(_ -> hasRevision());
     }
 

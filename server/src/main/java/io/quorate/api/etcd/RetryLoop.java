@@ -62,7 +62,7 @@ final class RetryLoop<T> {
 
     private void ended(T value, Throwable failure) {
         if (failure == null) result.complete(value);
-        else failed(EtcdApi.status(failure));
+        else failed(EtcdErrors.status(failure));
     }
 
     private void failed(StatusRuntimeException failure) {
