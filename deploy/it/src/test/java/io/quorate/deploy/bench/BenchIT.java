@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs the script as a developer does, so that its class path and the program stay fit. */
 @Timeout(300)
@@ -56,6 +57,34 @@ class BenchIT {
                         "quorate" + rate,
                         "etcd" + rate),
                 BenchScript.tableRows(output));
+    }
+
+    /** The scenario fails if a call fails, a read misses keys, or a watch misses events. */
+    @Test
+    void bothStoresTakeTheLoadsOfKubernetesAndRegistries() {
+        Path temporary = Distribution.freshDirectory("bench-workloads");
+        List<String> loads = List.of("update", "watched-update", "lease", "mix", "range");
+        String words = "compare etcd-api etcd --warmup=1 --rounds=1 --seconds=1 --keys=200";
+
+        String output = BenchScript.run(temporary, words + " --loads=" + String.join(",", loads));
+
+        String rate = " [1-9][0-9,]* .*";
+        assertLinesMatch(
+                Stream.concat(Stream.of("new cluster update,"), loads.stream())
+                        .flatMap(head -> Stream.of(head + " .*", "etcd-api" + rate, "etcd" + rate))
+                        .toList(),
+                BenchScript.tableRows(output));
+    }
+
+    @Test
+    void aFrozenLeaderIsReplacedInEachStore() {
+        Path temporary = Distribution.freshDirectory("bench-failover");
+
+        String output = BenchScript.run(temporary, "failover --freeze --kills=1");
+
+        assertLinesMatch(
+                List.of("etcd: [1-9].* ms", "etcd-api: [1-9].* ms", "quorate: [1-9].* ms"),
+                output.lines().filter(line -> line.endsWith(" ms")).toList());
     }
 
     /** The scenario fails if a request is refused, and anonymous has no right in it. */

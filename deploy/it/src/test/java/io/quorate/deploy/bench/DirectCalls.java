@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.quorate.cli.bench.Target;
 
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 
 /**
  * Plain gRPC calls with everything that makes the Quorate client fast: a direct executor, epoll,
@@ -40,13 +41,30 @@ final class DirectCalls {
             MethodDescriptor<T, A> method,
             T request,
             Target.Completion done) {
+        begin(channel, method, request, done, _ -> done.succeeded());
+    }
+
+    /** Gives the response to {@code then}. If the call fails, tells {@code done} instead. */
+    static <T, A> void begin(
+            ManagedChannel channel,
+            MethodDescriptor<T, A> method,
+            T request,
+            Target.Completion done,
+            Consumer<A> then) {
         ClientCall<T, A> call = channel.newCall(method, CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
+                    private A response;
+
+                    @Override
+                    public void onMessage(A message) {
+                        response = message;
+                    }
+
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        if (status.isOk()) done.succeeded();
-                        else done.failed(status.getCode().name());
+                        if (status.isOk()) then.accept(response);
+                        else done.failed(status.getCode() + ": " + status.getDescription());
                     }
                 },
                 new Metadata());

@@ -22,9 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
-/** etcd's API as a target: one connection to the leader, on one event loop. */
+/**
+ * etcd's API as a target, with one connection to each member, on one event loop. The loads of this
+ * class call only the leader, and those of {@link EtcdWorkloads} call all members.
+ */
 final class EtcdTarget implements Failover.Writer {
 
     private static final int VALUES = 64;
@@ -37,6 +41,7 @@ final class EtcdTarget implements Failover.Writer {
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final List<ManagedChannel> members;
     private int chosen;
+    private int rotation;
     private int shrinkSteps;
 
     EtcdTarget(List<String> endpoints) {
@@ -91,11 +96,11 @@ final class EtcdTarget implements Failover.Writer {
                 .getValue();
     }
 
-    private static Etcd.RangeRequest.Builder range(String key) {
+    static Etcd.RangeRequest.Builder range(String key) {
         return Etcd.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
     }
 
-    private static Etcd.PutRequest putRequest(String key, ByteString value) {
+    static Etcd.PutRequest putRequest(String key, ByteString value) {
         return Etcd.PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(value)
@@ -110,13 +115,24 @@ final class EtcdTarget implements Failover.Writer {
         return ClientCalls.blockingUnaryCall(channel, method, options, request);
     }
 
-    Target puts(int valueBytes) {
+    /** The members in turn, as etcd's clients call them. Only for the event loop. */
+    ManagedChannel nextMember() {
+        rotation = (rotation + 1) % members.size();
+        return members.get(rotation);
+    }
+
+    /** Random values of one size, by the number of their key. */
+    static IntFunction<ByteString> values(int valueBytes) {
         var values =
                 IntStream.range(0, VALUES)
                         .mapToObj(n -> ByteString.copyFrom(KvTarget.value(n, valueBytes)))
                         .toList();
-        return target(
-                KVGrpc.getPutMethod(), n -> putRequest(KvTarget.key(n), values.get(n % VALUES)));
+        return n -> values.get(n % VALUES);
+    }
+
+    Target puts(int valueBytes) {
+        IntFunction<ByteString> values = values(valueBytes);
+        return target(KVGrpc.getPutMethod(), n -> putRequest(KvTarget.key(n), values.apply(n)));
     }
 
     /**
@@ -134,6 +150,11 @@ final class EtcdTarget implements Failover.Writer {
             var revoke = Etcd.LeaseRevokeRequest.newBuilder().setID(lease).build();
             call(chosen, LeaseGrpc.getLeaseRevokeMethod(), revoke, READ_MILLIS);
         }
+    }
+
+    /** Lets {@link #shrinkReadBuffer} begin again, because a load has enlarged the buffer. */
+    void noteWrites() {
+        if (shrinkSteps == 2 * SHRINK_LEASES) shrinkSteps = 0;
     }
 
     Target gets(boolean isSerializable) {
@@ -174,10 +195,16 @@ final class EtcdTarget implements Failover.Writer {
     }
 
     private <T, A> Target target(MethodDescriptor<T, A> method, IntFunction<T> request) {
+        return onLoop((done, n) ->
+                DirectCalls.begin(members.get(chosen), method, request.apply(n), done));
+    }
+
+    /** A target that issues each request, by its number, on the event loop. */
+    Target onLoop(ObjIntConsumer<Target.Completion> issue) {
         return new Target() {
             @Override
             public void issue(long n, Completion done) {
-                DirectCalls.begin(members.get(chosen), method, request.apply((int) n), done);
+                issue.accept(done, (int) n);
             }
 
             @Override
@@ -185,6 +212,10 @@ final class EtcdTarget implements Failover.Writer {
                 loop.execute(task);
             }
         };
+    }
+
+    void execute(Runnable task) {
+        loop.execute(task);
     }
 
     @Override

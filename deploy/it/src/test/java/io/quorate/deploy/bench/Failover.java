@@ -5,6 +5,8 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.testkit.process.NodeProcess;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,12 +23,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 @Command(
         name = "failover",
-        header = "The time without writes after the leader is killed, next to etcd.",
+        header = "The time without writes after the leader is killed or frozen, next to etcd.",
         description =
                 """
                 Kills the leader again and again while one client writes. The time is from the
-                kill to the first acknowledged write that was begun after it. Both stores have
-                their default timeouts. Needs etcd (apt-get install etcd-server).
+                kill to the first acknowledged write that was begun after it. Needs etcd
+                (apt-get install etcd-server).
+
+                'quorate' is the Java client. 'etcd' and 'etcd-api', which is Quorate, get a
+                client of etcd's API that gives each member a tenth of a second.
                 """)
 final class Failover extends Scenario {
 
@@ -53,6 +58,18 @@ final class Failover extends Scenario {
     @Option(names = "--kills", description = "Kills of each store's leader.")
     int kills = 10;
 
+    @Option(
+            names = "--freeze",
+            description =
+                    "Freeze the leader until writes succeed again. Its connections stay open and"
+                            + " silent, as when its machine is lost.")
+    boolean freezes;
+
+    @Option(
+            names = "--equal-timeouts",
+            description = "Give Quorate etcd's election timeout of 1 s, in place of its default.")
+    boolean hasEqualTimeouts;
+
     private volatile Optional<Kill> last = Optional.empty();
     private volatile boolean isOver;
 
@@ -63,10 +80,20 @@ final class Failover extends Scenario {
                 Writer writer = new EtcdTarget(cluster.addresses())) {
             measure(Store.ETCD, cluster, writer);
         }
-        try (Cluster cluster = cluster();
+        try (Cluster cluster = quorate();
+                Writer writer = new EtcdTarget(cluster.addresses())) {
+            measure(Store.ETCD_API, cluster, writer);
+        }
+        try (Cluster cluster = quorate();
                 Writer writer = new Quorate(cluster.addresses())) {
             measure(Store.QUORATE, cluster, writer);
         }
+    }
+
+    private Cluster quorate() throws IOException {
+        if (!hasEqualTimeouts) return cluster();
+        var flags = List.of("--election-timeout=" + ETCD_ELECTION_TIMEOUT.toMillis() + "ms");
+        return Cluster.ofKvd(Distribution.home(), directory(), Cluster.ALL.size(), flags);
     }
 
     private void measure(Store store, Cluster cluster, Writer writer) throws InterruptedException {
@@ -105,9 +132,13 @@ final class Failover extends Scenario {
         sleep(2);
         var gapNanos =
                 new CompletableFuture<Long>().orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+        NodeProcess victim = cluster.node(leader.get());
+        if (freezes) victim.pause();
+        // The signal that freezes takes a process of its own, so the time begins after it.
         last = Optional.of(new Kill(System.nanoTime(), gapNanos));
-        cluster.node(leader.get()).killAndWait();
+        if (!freezes) victim.killAndWait();
         long millis = Math.round(gapNanos.join() / 1e6);
+        if (freezes) victim.killAndWait();
         cluster.start(leader.get());
         return millis;
     }

@@ -47,7 +47,7 @@ import java.util.stream.IntStream;
                 STORE@DIRECTORY runs the nodes of another distribution of Quorate.
 
                 Loads, in the order given:
-                  put        fills the store; it always runs first
+                  put        fills the store, and runs first
                   get        linearizable; in a ring at R=2
                   stale-get  eventual or serializable; in a ring at R=1
                   put-1      puts of one client
@@ -55,6 +55,15 @@ import java.util.stream.IntStream;
                   page       the first 500 keys with the count of all
                   put:BYTES  puts of this size, to the first 10,000 keys
                   list       the first 10,000 keys in pages of 500; counts pages
+                So it is with these five. They call all members in turn, as etcd's clients do:
+                  update          Kubernetes' update: compare the revision, put 1 KiB, else get;
+                                  64 clients, and one watch with the previous values
+                  watched-update  the same with 8 clients and 200 watches
+                  lease           grant a lease, put a key with it, revoke it; 64 clients
+                  mix             half puts and half gets of 1 KiB; 64 clients
+                  range           100 keys of 1 KiB; 16 clients
+                A turn lasts until each watch has all its events. If only these five are named,
+                and the first is an update or lease, it runs on the new clusters in place of put.
 
                 "writes" is how often a node writes a value's size for each put. It counts what
                 the machine's disks take during the store's turns.
@@ -121,13 +130,33 @@ final class StoreComparison extends Scenario {
             all.add(Participant.start(choice, directory(), members, keys, valueBytes));
         }
         all.forEach(one -> one.side().signal("STOP"));
-        reportWarmUp(warmUp(Load.PUT));
+        Load first = firstLoad();
+        all.removeIf(one -> !first.isServedBy(one.store()));
+        reportWarmUp(first, warmUp(first));
         for (Load load : loads) {
             all.removeIf(one -> !load.isServedBy(one.store()));
-            if (!load.equals(Load.PUT)) warmUp(load);
+            if (load.filler().isPresent()) fill(load.filler().get());
+            if (!load.equals(first)) warmUp(load);
             measure(load);
         }
         check(failures.isEmpty(), "requests failed, so the figures say little: " + failures);
+    }
+
+    /** The load that the new clusters get. */
+    private Load firstLoad() {
+        boolean needsNoKeys =
+                loads.stream().allMatch(Load::isWorkload) && loads.getFirst().filler().isEmpty();
+        return needsNoKeys ? loads.getFirst() : Load.PUT;
+    }
+
+    /** Runs a load of puts until each store has all its keys. */
+    private void fill(Load puts) throws IOException {
+        boolean isFilled = false;
+        while (!isFilled) isFilled = haveAllKeys(takeTurns(puts, 1));
+    }
+
+    private static boolean haveAllKeys(List<List<Turn>> turns) {
+        return turns.stream().allMatch(its -> its.getLast().hasAllKeys());
     }
 
     /**
@@ -152,15 +181,13 @@ final class StoreComparison extends Scenario {
             done += step;
         }
         print("%n%s: %s after %d s", load, warmSteps < 2 ? "not warm" : "warm", done);
-        List<List<Turn>> last = turns;
-        while (load.isPut() && !last.stream().allMatch(its -> its.getLast().hasAllKeys()))
-            last = takeTurns(load, 1);
+        if (load.isPut() && !haveAllKeys(turns)) fill(load);
         return turns;
     }
 
     private static boolean isWarm(Load load, Usage before, Usage after) {
         return after.compilerPercentSince(before) < BACKGROUND_PERCENT_MAX
-                && (load.isPut() || after.compactionPercentSince(before) < BACKGROUND_PERCENT_MAX);
+                && (load.writes() || after.compactionPercentSince(before) < BACKGROUND_PERCENT_MAX);
     }
 
     private List<Usage> usages() {
@@ -171,7 +198,7 @@ final class StoreComparison extends Scenario {
     private List<List<Turn>> takeTurns(Load load, int secondsOfEach) throws IOException {
         List<List<Turn>> turns = all.stream().<List<Turn>>map(_ -> new ArrayList<>()).toList();
         Duration length = Duration.ofSeconds(1).dividedBy(turnsPerSecond);
-        int callers = load.hasOneClient() ? 1 : clients;
+        int callers = load.clients().orElse(clients);
         for (int left = secondsOfEach * turnsPerSecond; left > 0; left--) {
             for (int i = 0; i < all.size(); i++) {
                 long bytesBefore = DiskStats.writtenBytes();
@@ -185,7 +212,7 @@ final class StoreComparison extends Scenario {
         return turns;
     }
 
-    private void reportWarmUp(List<List<Turn>> turns) {
+    private void reportWarmUp(Load load, List<List<Turn>> turns) {
         int coldSeconds = Math.min(COLD_SECONDS, warmup);
         List<Double> cold =
                 turns.stream()
@@ -193,7 +220,7 @@ final class StoreComparison extends Scenario {
                         .toList();
         printHead(
                 "new cluster",
-                "puts a second in " + coldSeconds + " s",
+                load + ", a second in " + coldSeconds + " s",
                 "ratio",
                 "thousands, in steps of " + STEP_SECONDS + " s");
         for (int i = 0; i < all.size(); i++) {

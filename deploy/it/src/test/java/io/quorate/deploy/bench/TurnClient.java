@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -60,7 +61,9 @@ final class TurnClient implements Callable<Integer> {
 
     private int lastValueBytes;
 
-    private Runnable beforeReads = () -> {};
+    private final Map<Load, EtcdWatchers> watchers = new HashMap<>();
+
+    private Consumer<Load> beforeTurn = _ -> {};
 
     @Override
     public Integer call() throws IOException, InterruptedException, ReflectiveOperationException {
@@ -96,13 +99,13 @@ final class TurnClient implements Callable<Integer> {
             int bytes = load.valueBytes().orElse(valueBytes);
             if (bytes != lastValueBytes) keysPut = 0;
             lastValueBytes = bytes;
-        } else {
-            beforeReads.run();
         }
+        beforeTurn.accept(load);
         int used = load.keys(keys);
         var loop = new ClosedLoop(choosingKeys(target, load.isPut(), used), clients, used);
         long begunNanos = System.nanoTime();
         BenchReport report = loop.runAndDrain(TimeUnit.MILLISECONDS.toNanos(millis));
+        if (watchers.containsKey(load)) watchers.get(load).awaitEvents();
         return Turn.of(loop.soFar(), System.nanoTime() - begunNanos, report, keysPut >= used);
     }
 
@@ -124,15 +127,30 @@ final class TurnClient implements Callable<Integer> {
     private Function<Load, Target> ofEtcdClient() {
         var etcd = new EtcdTarget(endpoints);
         etcd.followLeader();
-        if (store == Store.ETCD) beforeReads = etcd::shrinkReadBuffer;
+        if (store == Store.ETCD)
+            beforeTurn =
+                    load -> {
+                        if (load.writes()) etcd.noteWrites();
+                        else etcd.shrinkReadBuffer();
+                    };
+        var workloads = new EtcdWorkloads(etcd);
         return load ->
                 switch (load.kind()) {
                     case "get" -> etcd.gets(false);
                     case "stale-get" -> etcd.gets(true);
                     case "page" -> etcd.firstPages();
                     case "list" -> etcd.allPages(load.keys(keys));
+                    case "update" -> workloads.updates(watch(etcd, load, 1));
+                    case "watched-update" -> workloads.updates(watch(etcd, load, 200));
+                    case "lease" -> workloads.leases(valueBytes);
+                    case "mix" -> workloads.mix();
+                    case "range" -> workloads.ranges(load.keys(keys));
                     default -> etcd.puts(load.valueBytes().orElse(valueBytes));
                 };
+    }
+
+    private EtcdWatchers watch(EtcdTarget etcd, Load load, int count) {
+        return watchers.computeIfAbsent(load, _ -> EtcdWatchers.start(etcd, load.kind(), count));
     }
 
     private Map<String, Target> ofJavaClient() {
