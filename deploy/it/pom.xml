@@ -234,7 +234,7 @@
           </environmentVariables>
         </configuration>
         <executions>
-          <!-- These tests wait for elections and leases much of the time, so three run at once. -->
+          <!-- These tests wait for elections and leases much of the time, so four run at once. -->
           <execution>
             <id>embedded</id>
             <goals>
@@ -242,7 +242,7 @@
             </goals>
             <configuration>
               <groups>(${process.tags}) &amp; embedded &amp; !alone</groups>
-              <forkCount>3</forkCount>
+              <forkCount>4</forkCount>
             </configuration>
           </execution>
           <!-- Each start of a process takes a core for seconds, so only two of these run at once. -->
