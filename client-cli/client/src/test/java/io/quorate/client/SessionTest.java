@@ -142,7 +142,8 @@ final class SessionTest extends ClientCases {
         Session session = client().session();
         session.put(KEY, VALUE);
         String better = cluster.member(3).address();
-        cluster.member(1).script(behind(better));
+        // The client asks the first member again if the new connection is slow.
+        for (int i = 0; i < 1_000; i++) cluster.member(1).script(behind(better));
         assertEquals("n3", session.get(KEY).header().node());
     }
 
