@@ -31,7 +31,8 @@ import java.util.concurrent.atomic.AtomicInteger;
                 (apt-get install etcd-server).
 
                 'quorate' is the Java client. 'etcd' and 'etcd-api', which is Quorate, get a
-                client of etcd's API that gives each member a tenth of a second.
+                client of etcd's API that gives each member a tenth of a second. A write of the
+                Java client that has reached a frozen leader waits for its timeout of 10 s.
                 """)
 final class Failover extends Scenario {
 
