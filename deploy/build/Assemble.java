@@ -38,6 +38,10 @@ final class Assemble {
                     "jdk.management", // Micrometer: CPU time, file descriptors
                     "jdk.unsupported"); // Netty, protobuf: sun.misc.Unsafe
 
+    /** The JDK's security providers that are in none of these modules. */
+    private static final List<String> ABSENT_PROVIDERS =
+            List.of("SunJGSS", "XMLDSig", "SunPCSC", "JdkSASL", "SunPKCS11");
+
     /** The jars that carry native libraries, by the beginning of their names. */
     private static final List<String> WITH_NATIVE =
             List.of("rocksdbjni-", "netty-transport-native-epoll-", "grpc-netty-shaded-");
@@ -77,9 +81,9 @@ final class Assemble {
         assemble.tarball();
     }
 
-    /** Links the Java runtime, unless the JDK and the list of modules are the same as before. */
+    /** Links the Java runtime, unless it was linked from the same JDK and settings before. */
     private void runtime() throws IOException {
-        String wanted = Runtime.version() + " " + String.join(",", MODULES) + "\n";
+        String wanted = Runtime.version() + " " + MODULES + " " + ABSENT_PROVIDERS + "\n";
         Path stamp = module.resolve("target/runtime.stamp");
         if (Files.exists(stamp) && Files.readString(stamp).equals(wanted)) return;
         deleteTree(home.resolve("runtime"));
@@ -98,7 +102,25 @@ final class Assemble {
                                 "--no-header-files",
                                 "--no-man-pages");
         if (result != 0) throw new IOException("jlink ended with " + result);
+        unlistAbsentProviders(home.resolve("runtime/conf/security/java.security"));
         Files.writeString(stamp, wanted);
+    }
+
+    /**
+     * Removes the security providers whose modules the runtime lacks from its configuration. The
+     * JDK would look for them on the class path, and load Bouncy Castle's providers on the way.
+     * That takes a quarter of the start of kvctl's shell with TLS.
+     */
+    private static void unlistAbsentProviders(Path configuration) throws IOException {
+        List<String> lines = new ArrayList<>();
+        int providers = 0;
+        for (String line : Files.readAllLines(configuration)) {
+            String name = line.substring(line.indexOf('=') + 1);
+            if (!line.matches("security[.]provider[.][0-9]+=.*")) lines.add(line);
+            else if (!ABSENT_PROVIDERS.contains(name))
+                lines.add("security.provider." + ++providers + "=" + name);
+        }
+        Files.write(configuration, lines);
     }
 
     /** Copies the jars that the manifests of the two programs name, and those for certificates. */
