@@ -32,10 +32,14 @@ import java.util.Set;
 @Tag("simulation")
 final class SimulationTest {
 
-    /** A third of them have several groups. */
-    private static final int SEEDS = Integer.getInteger("sim.raftSeeds", 500);
+    /** The fixed seeds are known to meet every situation early. New ones need more runs for it. */
+    private static final boolean HAS_NEW_SEEDS = System.getProperty("quorate.seed") != null;
 
-    private static final int PAXOS_SEEDS = Integer.getInteger("sim.paxosSeeds", 250);
+    /** A third of them have several groups. */
+    private static final int SEEDS = Integer.getInteger("sim.raftSeeds", HAS_NEW_SEEDS ? 500 : 300);
+
+    private static final int PAXOS_SEEDS =
+            Integer.getInteger("sim.paxosSeeds", HAS_NEW_SEEDS ? 250 : 150);
     private static final int ADAPTING_SEEDS = Integer.getInteger("sim.adaptingSeeds", 30);
     private static final int SEEDS_WITH_USERS = 20;
     private static final int SEEDS_WITH_TXNS = 100;
