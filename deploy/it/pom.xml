@@ -212,6 +212,12 @@
             <exclude>**/DoctorAtScaleIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
+          <!-- The longest classes are in the packages upgrade and service. If they begin last, the other
+               JVMs stand idle for minutes. The empty parameter leaves the order of methods to JUnit. -->
+          <runOrder>reversealphabetical</runOrder>
+          <properties>
+            <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>
+          </properties>
           <workingDirectory>${deploy.dir}</workingDirectory>
           <systemPropertyVariables>
             <quorate.distribution>${deploy.dir}/target/quorate</quorate.distribution>
