@@ -9,7 +9,6 @@ import io.quorate.client.HeldLock;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.Polling;
 import io.quorate.v1.WatchGrpc;
@@ -70,7 +69,8 @@ final class LockSubject implements Subject {
         try (HeldLock next = rival.join().orElseThrow()) {
             assertTrue(next.fence().createRevision() > lock.fence().createRevision());
             assertFalse(lock.isHeld());
-            KvException refused = assertThrows(NotDoneException.class, this::putWithFence);
+            // The outcome is unknown if an election cut off the attempt before the refused one.
+            KvException refused = assertThrows(KvException.class, this::putWithFence);
             assertEquals(Reason.FENCE_STALE, refused.reason());
         }
     }
