@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
@@ -39,6 +40,21 @@ class LostReplicasIT {
         client.keyspaces().createPlaced(name, KeyspaceLimits.NONE, copies, "");
         client.exactlyOnce().keyspace(name).put(Bytes.utf8("key"), Bytes.utf8(name));
         for (KvdNode node : cluster.nodes()) assertHolds(node, name);
+        Placement.Group group = client.placement().status().groups().getLast();
+        Stream.concat(group.replicas().stream(), group.learners().stream())
+                .forEach(id -> awaitOwnCopy(cluster.node(id), name));
+    }
+
+    /** A member that has not opened its replica yet answers with the copy of another. */
+    private static void awaitOwnCopy(KvdNode node, String name) {
+        Eventually.holds(() -> {
+            try (var one = LongTimeoutClient.of(node.clientAddress())) {
+                var eventual = one.options().withConsistency(Consistency.EVENTUAL);
+                var found = one.with(eventual).keyspace(name).get(Bytes.utf8("key"));
+                assertEquals(node.id(), found.header().node());
+                assertTrue(found.kv().isPresent());
+            }
+        });
     }
 
     private static void assertHolds(KvdNode node, String name) {
