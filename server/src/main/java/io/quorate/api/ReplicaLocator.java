@@ -42,14 +42,18 @@ public record ReplicaLocator(
 
     /**
      * The node to which to forward a call. That is the leader if one is known, so the call needs no
-     * second hop. For a read, however, a replica in this node's site is preferred to a leader in
-     * another site.
+     * second hop. For a read, however, a live replica in this node's site is preferred to a leader
+     * in another site.
      */
     Optional<Member> forwardingTarget(GroupId group, ReplicaSet replicas, boolean isRead) {
         return reports.nodesByPreference(group, replicas).stream()
-                .sorted(Comparator.comparing(node -> isRead && isInOtherSite.test(node)))
+                .sorted(Comparator.comparing(node -> isRead && !isUpInThisSite(node)))
                 .flatMap(node -> connected.apply(node).stream())
                 .findFirst();
+    }
+
+    private boolean isUpInThisSite(NodeId node) {
+        return reports.isUp(node) && !isInOtherSite.test(node);
     }
 
     /** Whether the node of a route seems down, while another node leads the route's group. */

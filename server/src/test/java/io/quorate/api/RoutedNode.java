@@ -72,7 +72,7 @@ final class RoutedNode implements AutoCloseable {
     final Set<String> inOtherSite = new HashSet<>();
 
     /** The members that n2 has found dead. */
-    private final Set<String> dead = ConcurrentHashMap.newKeySet();
+    final Set<String> dead = ConcurrentHashMap.newKeySet();
 
     /** The members that take calls and answer none, with what happens once a call waits there. */
     private final Map<String, Runnable> frozen = new ConcurrentHashMap<>();

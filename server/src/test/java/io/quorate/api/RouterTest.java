@@ -219,6 +219,15 @@ final class RouterTest {
     }
 
     @Test
+    void aReadLeavesItsSiteIfTheReplicaThereIsDead() throws InterruptedException {
+        node.add("far", placedOn("n3", "n4"));
+        node.elect(2, "n4");
+        node.inOtherSite.add("n4");
+        node.dead.add("n3");
+        assertEquals("n4 group 2", get("far"));
+    }
+
+    @Test
     void aClientThatFollowsRedirectsIsSentToTheLeaderExceptForAWatch() throws InterruptedException {
         node.add("far", placedOn("n3", "n4"));
         inGroup(2);
