@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.api.forward.Forwarder;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.CallerHeader;
+import io.quorate.call.AccessErrors;
 import io.quorate.call.ApiError;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
@@ -79,6 +80,8 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
             Status status,
             Metadata trailers) {
         if (status.isOk()) return status;
+        // The member that forwarded this call was removed. Its client may go on at another one.
+        if (AccessErrors.isNotMember(status)) return EtcdAvailability.turnedAway().getStatus();
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
         // A call with an expired auth token counts as unauthenticated, so it gets only a small

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.api.InnerCalls;
 import io.quorate.api.LocalCall;
 import io.quorate.api.watch.WatchService;
+import io.quorate.call.AccessErrors;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.engine.GroupId;
@@ -282,7 +283,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                                 .setCanceled(true)
                                 .setCompactRevision(detail.getCompactedRevision()));
             }
-            case PERMISSION_DENIED -> refuse(EtcdError.DENIED.status());
+            case PERMISSION_DENIED -> {
+                if (AccessErrors.isNotMember(why.getStatus())) stream.fail(why);
+                else refuse(EtcdError.DENIED.status());
+            }
             case INVALID -> refuse(why.getStatus());
             case UNAUTHENTICATED -> {
                 if (isCreated) stream.fail(EtcdError.TIMED_OUT.exception());
