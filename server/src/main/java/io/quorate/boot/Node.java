@@ -439,8 +439,10 @@ public final class Node implements AutoCloseable {
         LOG.info("stopping");
         stopBackgroundWork();
         Duration election = config.consensus().electionTimeout();
-        if (isListening)
+        if (isListening) {
+            network.servers().endLockWaits(drainTimeout);
             groups.transferLeaderships(election.multipliedBy(TRANSFER_ELECTION_TIMEOUTS));
+        }
         network.servers().stop();
         threads.loop().stop(isListening ? drainTimeout : Duration.ZERO);
         network.servers().stopNow(drainTimeout.toMillis());

@@ -139,6 +139,15 @@ public final class EtcdApi {
     }
 
     /**
+     * Fails the calls that wait for locks, before this node stops. Completes when they have left
+     * the locks' queues, which needs the node's other services. Thread-safe.
+     */
+    public CompletableFuture<Void> endLockWaits() {
+        return CompletableFuture.supplyAsync(handlers::endLockWaits, loop)
+                .thenCompose(left -> left);
+    }
+
+    /**
      * An interceptor for gRPC's health service. It answers the health check of a tenant (a caller
      * of a non-default keyspace) with the health of the group that stores that keyspace.
      */

@@ -46,10 +46,19 @@ final class EtcdCall {
     private final Context context;
     private final CallMeter meter;
     private final InnerCalls inner;
+
+    /** Whether the client still wants a failed request to be retried. */
+    private final BooleanSupplier isWanted;
+
     private Runnable onEnd = () -> {};
     private boolean hasEnded;
 
     EtcdCall(EtcdNode node, EtcdCaller client, Context context) {
+        this(node, client, context, () -> true);
+    }
+
+    private EtcdCall(EtcdNode node, EtcdCaller client, Context context, BooleanSupplier isWanted) {
+        this.isWanted = isWanted;
         this.node = node;
         this.client = client;
         this.context = context;
@@ -67,6 +76,11 @@ final class EtcdCall {
     /** A call for the same client that is not canceled when the client leaves. */
     EtcdCall detached() {
         return new EtcdCall(node, client, context.fork());
+    }
+
+    /** Like {@link #detached}, but a failed request is not retried once the client has left. */
+    EtcdCall uncancelable() {
+        return new EtcdCall(node, client, context.fork(), () -> !hasEnded);
     }
 
     EtcdNode node() {
@@ -247,7 +261,10 @@ final class EtcdCall {
 
     /** Whether an operation that started at this time may still be retried. */
     boolean mayRetry(long startNanos) {
-        return !hasEnded && !node.group().isFenced() && RetryLoop.hasTime(startNanos);
+        return !hasEnded
+                && isWanted.getAsBoolean()
+                && !node.group().isFenced()
+                && RetryLoop.hasTime(startNanos);
     }
 
     CompletableFuture<Void> pause(long millis) {

@@ -51,6 +51,7 @@ final class EtcdHandlers {
     }
 
     private final Map<String, Handler<?, ?>> handlers = new HashMap<>();
+    private final EtcdLocks locks = new EtcdLocks();
 
     /**
      * @param diskBytes the size that this member reports as the database quota if the keyspace has
@@ -68,6 +69,11 @@ final class EtcdHandlers {
     <Q, A> Handler<Q, A> of(MethodDescriptor<Q, A> method) {
         Handler<Q, A> refusal = (_, client, _) -> Responses.refuse(client, unserved(method));
         return (Handler<Q, A>) handlers.getOrDefault(method.getFullMethodName(), refusal);
+    }
+
+    /** See {@link EtcdLocks#stop}. */
+    CompletableFuture<Void> endLockWaits() {
+        return locks.stop();
     }
 
     private static StatusRuntimeException unserved(MethodDescriptor<?, ?> method) {
@@ -98,9 +104,9 @@ final class EtcdHandlers {
                 (call, _) ->
                         ServerCalls.asyncBidiStreamingCall(
                                 responses -> new KeepAliveStream(call, stream(responses))));
-        ofData(LockGrpc.getLockMethod(), EtcdLocks::lock);
+        ofData(LockGrpc.getLockMethod(), locks::lock);
         ofData(LockGrpc.getUnlockMethod(), EtcdLocks::unlock);
-        ofData(ElectionGrpc.getCampaignMethod(), EtcdLocks::campaign);
+        ofData(ElectionGrpc.getCampaignMethod(), locks::campaign);
         ofData(ElectionGrpc.getProclaimMethod(), EtcdLocks::proclaim);
         ofData(ElectionGrpc.getLeaderMethod(), EtcdLocks::leader);
         ofData(ElectionGrpc.getResignMethod(), EtcdLocks::resign);
@@ -242,9 +248,12 @@ final class EtcdHandlers {
     }
 
     private static boolean isForwarded(EtcdCall call, MethodDescriptor<?, ?> method) {
-        return !call.node().isLocal()
-                && EtcdMethods.isForwarded(method)
-                && !EtcdMethods.waitsInLockQueue(method);
+        EtcdNode node = call.node();
+        if (node.isLocal() || !EtcdMethods.isForwarded(method)) return false;
+        // The steps of a lock call need the leader. If this member cannot reach one, it forwards
+        // the whole call, because a follower may still reach its leader.
+        return !EtcdMethods.waitsInLockQueue(method)
+                || !node.dispatcher().router().hasLeaderElsewhere(node.keyspace().group());
     }
 
     private <Q, A> void add(MethodDescriptor<Q, A> method, Handler<Q, A> handler) {

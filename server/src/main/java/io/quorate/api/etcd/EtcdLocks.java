@@ -8,13 +8,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.api.LocalCall;
+import io.quorate.api.etcd.EtcdLockWaiter.Attempt;
+import io.quorate.api.etcd.EtcdLockWaiter.Place;
 import io.quorate.call.EtcdError;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdElection;
 import io.quorate.etcd.EtcdLock;
 import io.quorate.v1.CampaignRequest;
-import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ElectionsGrpc;
 import io.quorate.v1.ErrorReason;
@@ -26,14 +27,14 @@ import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LockRequest;
-import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.ResignRequest;
-import io.quorate.v1.ResponseHeader;
-import io.quorate.v1.UnlockRequest;
 
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -49,9 +50,6 @@ final class EtcdLocks {
      */
     private static final long OWN_LEASE_MILLIS = 60_000;
 
-    /** How long one attempt waits for the lock. Short, so a waiter soon notices a frozen leader. */
-    private static final long WAIT_MILLIS = 3_000;
-
     private static final Status NO_LEASE =
             Status.UNKNOWN.withDescription(EtcdError.LEASE_NOT_FOUND.status().getDescription());
     private static final Status PLACE_LOST =
@@ -59,32 +57,13 @@ final class EtcdLocks {
     private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
     private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
 
-    /** The caller's entry in the queue of a lock or an election. The first entry holds the lock. */
-    private record Place(ResponseHeader header, Fence fence, long lease, boolean isFirst) {
+    /** The calls that wait for a lock, or are leaving its queue. */
+    private final Set<EtcdLockWaiter> waiters = new LinkedHashSet<>();
 
-        static Place of(LockResponse lock, long lease) {
-            return new Place(lock.getHeader(), lock.getFence(), lease, lock.getHeld());
-        }
+    private boolean isStopping;
 
-        static Place of(CampaignResponse won, long lease) {
-            return new Place(won.getHeader(), won.getFence(), lease, won.getElected());
-        }
-    }
-
-    /**
-     * One request for a lock. It joins the lock's queue if {@code createRevision} is 0. Otherwise
-     * it waits with the queue entry that was created at that revision.
-     */
-    private interface Attempt {
-        CompletableFuture<Place> make(
-                EtcdCall caller, long lease, long createRevision, long waitMillis);
-    }
-
-    private EtcdLocks() {}
-
-    static CompletableFuture<EtcdLock.LockResponse> lock(
-            EtcdCall call, EtcdLock.LockRequest request) {
-        var lock = LockRequest.newBuilder().setName(request.getName());
+    CompletableFuture<EtcdLock.LockResponse> lock(EtcdCall call, EtcdLock.LockRequest request) {
+        var lock = LockRequest.newBuilder().setName(request.getName()).setTakesOver(true);
         Attempt attempt =
                 (caller, lease, created, millis) -> {
                     lock.setLease(lease).setCreateRevision(created).setWaitMs(millis);
@@ -99,12 +78,13 @@ final class EtcdLocks {
                                 .build());
     }
 
-    static CompletableFuture<EtcdElection.CampaignResponse> campaign(
+    CompletableFuture<EtcdElection.CampaignResponse> campaign(
             EtcdCall call, EtcdElection.CampaignRequest request) {
         var campaign =
                 CampaignRequest.newBuilder()
                         .setName(request.getName())
-                        .setValue(request.getValue());
+                        .setValue(request.getValue())
+                        .setTakesOver(true);
         Attempt attempt =
                 (caller, lease, created, millis) -> {
                     campaign.setLease(lease).setCreateRevision(created).setWaitMs(millis);
@@ -126,70 +106,37 @@ final class EtcdLocks {
         return response.setHeader(call.header(place.header())).build();
     }
 
-    /**
-     * Acquires a lock. The first attempt only joins the queue, without waiting, and is not canceled
-     * if the caller leaves. So this member always learns which queue entry it created, and can
-     * remove it.
-     */
-    private static CompletableFuture<Place> acquire(
-            EtcdCall call, long requested, Attempt attempt) {
+    private CompletableFuture<Place> acquire(EtcdCall call, long requested, Attempt attempt) {
         EtcdLeases.requirePossible(requested);
+        if (isStopping || call.hasEnded()) throw EtcdAvailability.turnedAway();
         var grant = GrantLeaseRequest.newBuilder().setTtlMs(OWN_LEASE_MILLIS).build();
         CompletableFuture<Long> lease =
                 requested != 0
                         ? completedFuture(requested)
                         : call.ask(LeasesGrpc.getGrantMethod(), grant)
                                 .thenApply(LeaseResponse::getLease);
-        var first = new CompletableFuture<Place>();
-        var queued = lease.thenCompose(id -> attempt.make(call.detached(), id, 0, 1));
-        await(call, queued, Optional.empty(), attempt, first);
+        var waiter = new EtcdLockWaiter(call, attempt);
+        waiters.add(waiter);
+        var _ = waiter.finished.thenRun(() -> waiters.remove(waiter));
+        waiter.start(lease);
         return EtcdErrors.replace(
-                EtcdErrors.replace(first, ErrorReason.LEASE_NOT_FOUND, NO_LEASE),
+                EtcdErrors.replace(waiter.acquired, ErrorReason.LEASE_NOT_FOUND, NO_LEASE),
                 ErrorReason.FENCE_STALE,
                 PLACE_LOST);
     }
 
-    /** Waits for the lock. As in etcd, a disconnect or an error takes the caller off the queue. */
-    private static void await(
-            EtcdCall call,
-            CompletableFuture<Place> result,
-            Optional<Fence> taken,
-            Attempt attempt,
-            CompletableFuture<Place> first) {
-        var _ =
-                result.whenComplete((place, why) -> {
-                    if (why != null) {
-                        taken.ifPresent(fence -> leave(call.detached(), fence));
-                        first.completeExceptionally(why);
-                    } else if (call.hasEnded()) {
-                        leave(call.detached(), place.fence());
-                        first.completeExceptionally(Status.CANCELLED.asRuntimeException());
-                    } else if (place.isFirst()) {
-                        announce(call, place, first);
-                    } else {
-                        long created = place.fence().getCreateRevision();
-                        var next = attempt.make(call, place.lease(), created, WAIT_MILLIS);
-                        await(call, next, Optional.of(place.fence()), attempt, first);
-                    }
-                });
-    }
-
     /**
-     * Tells the caller that it holds the lock, once this member has applied the write that granted
-     * the lock. Reports success even if the wait for that write fails, because an error would leave
-     * the caller holding the lock without knowing it.
+     * Sends the callers that wait for locks to other members, because this one stops. Completes
+     * when their calls have left the queues.
      */
-    private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
-        call.onEnd(() -> {
-            if (first.completeExceptionally(Status.CANCELLED.asRuntimeException()))
-                leave(call.detached(), place.fence());
-        });
-        var _ = call.waits().applied(place.header()).whenComplete((_, _) -> first.complete(place));
-    }
-
-    private static void leave(EtcdCall call, Fence place) {
-        var unlock = UnlockRequest.newBuilder().setFence(place).build();
-        var _ = call.ask(LocksGrpc.getUnlockMethod(), unlock);
+    CompletableFuture<Void> stop() {
+        isStopping = true;
+        CompletableFuture<Void> left = completedFuture(null);
+        for (EtcdLockWaiter waiter : List.copyOf(waiters)) {
+            waiter.fail(EtcdAvailability.turnedAway());
+            left = CompletableFuture.allOf(left, waiter.finished);
+        }
+        return left;
     }
 
     /** Deletes the lock's key unconditionally, because etcd's request has no fencing token. */

@@ -25,6 +25,7 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
+import io.quorate.v1.UnlockRequest;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -207,17 +208,23 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this is a lock or campaign request whose key is already in the lock's queue. As in
-     * etcd, such a request is retried without a time limit while the cluster elects a leader.
+     * Whether this request is about a key that is already in the lock's queue. As in etcd, such a
+     * request is retried without a time limit while the cluster elects a leader. So is the removal
+     * of a failed call's key, which would otherwise take the lock for nobody.
      */
     private boolean isQueuedForLock() {
         return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
+                || isConditionalUnlock()
                 || (request instanceof CampaignRequest campaign
                         && campaign.getCreateRevision() != 0);
     }
 
     private boolean isIdempotent() {
-        return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE);
+        return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE) || isConditionalUnlock();
+    }
+
+    private boolean isConditionalUnlock() {
+        return request instanceof UnlockRequest unlock && unlock.getModRevision() != 0;
     }
 
     /**

@@ -35,6 +35,7 @@ import io.quorate.wire.AuthorizationHeader;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -264,6 +265,17 @@ public final class GrpcServers {
     /** The number of refused connections of clients and peers. */
     public long connectionsRefused() {
         return clientConnections.refused() + peerConnections.refused();
+    }
+
+    /**
+     * Takes the callers of etcd's API out of the queues of locks, and waits up to {@code timeout}
+     * for that. Call it before {@link #stop}.
+     */
+    public void endLockWaits(Duration timeout) {
+        api.etcd
+                .endLockWaits()
+                .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 
     /** Refuses new calls, and ends the write pipelines once their responses are sent. */

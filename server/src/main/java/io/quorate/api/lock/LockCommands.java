@@ -14,13 +14,21 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Version;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Builds the state machine commands for locks and elections. Each command is idempotent. */
+/** Builds the state machine commands for locks and elections. Each command may be repeated. */
 final class LockCommands {
+
+    /** What {@link #enqueue} does with an entry that exists and has the right value already. */
+    enum Existing {
+        KEPT,
+        REWRITTEN
+    }
 
     private LockCommands() {}
 
@@ -28,34 +36,31 @@ final class LockCommands {
      * The command that adds a lease's entry to a lock's queue, or finds the existing one. If {@code
      * value} is absent, a new entry gets an empty value, and an existing entry keeps its value.
      */
-    static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
+    static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value, Existing existing) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
         Bytes stored = value.orElse(Bytes.EMPTY);
         var put = new Command.Put(key.keyspace(), key.key(), stored, lease, Previous.LEFT_OUT);
         var read = new Query(key, 1, Query.Content.KEYS);
+        List<Operation> ifEqual = existing == Existing.REWRITTEN ? List.of(put) : List.of();
+        List<Operation> ifOther = value.isPresent() ? List.of(put) : List.of();
+        var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, stored));
+        var byValue = new Command.Txn(List.of(holds), ifEqual, ifOther);
+        var ifEntry = new Command.Txn(List.of(attached(key, lease)), List.of(byValue), List.of());
         List<Operation> again =
-                value.isEmpty() ? List.of(read) : List.of(putIfChanged(key, put), read);
+                ifEqual.isEmpty() && ifOther.isEmpty() ? List.of(read) : List.of(ifEntry, read);
         return new Command.Txn(List.of(created(key, 0)), List.of(put, read), again);
     }
 
-    /** Puts the value only if the key is an entry of the lock's queue and has a different value. */
-    private static Operation putIfChanged(Keys.One key, Command.Put put) {
-        var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
-        var putUnlessEqual = new Command.Txn(List.of(holds), List.of(), List.of(put));
-        return new Command.Txn(
-                List.of(attached(key, put.lease())), List.of(putUnlessEqual), List.of());
-    }
-
     /**
-     * The create revision of the queue entry that {@link #enqueue} added or found. Empty if the key
-     * exists but is no queue entry, because it is not attached to the lease in its name.
+     * The queue entry that {@link #enqueue} added or found. Empty if the key exists but is no queue
+     * entry, because it is not attached to the lease in its name.
      */
-    static OptionalLong enqueued(Outcome outcome) {
+    static Optional<Version> enqueued(Outcome outcome) {
         if (txn(outcome).results().getLast() instanceof Outcome.Read read) {
             KeyVersion live = read.found().getFirst();
             return LockQueue.isStillEntry(live.key(), live.version())
-                    ? OptionalLong.of(live.version().createRevision())
-                    : OptionalLong.empty();
+                    ? Optional.of(live.version())
+                    : Optional.empty();
         }
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
@@ -63,8 +68,11 @@ final class LockCommands {
     /**
      * The command that removes an entry from a lock's queue, if the entry exists. The fencing token
      * {@code wireFence} identifies the entry. Throws a gRPC error if the token is invalid.
+     *
+     * @param modRevision unless 0, the entry is removed only if it was last written then
      */
-    static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
+    static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence, long modRevision) {
+        if (modRevision < 0) throw GrpcErrors.invalid("mod_revision is over 2^63");
         Fence place = fence(keyspace, wireFence);
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
@@ -73,8 +81,9 @@ final class LockCommands {
         // such a key, require create revision 0. That contradicts the other compare below, so the
         // transaction deletes nothing.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
-        return new Command.Txn(
-                List.of(created(key, place.createRevision()), isEntry), List.of(delete), List.of());
+        var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
+        if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
+        return new Command.Txn(compares, List.of(delete), List.of());
     }
 
     /** Whether {@link #dequeue} found the queue entry. */

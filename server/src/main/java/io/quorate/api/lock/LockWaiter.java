@@ -12,6 +12,7 @@ import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -23,7 +24,6 @@ import io.quorate.v1.LockResponse;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -48,12 +48,16 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private final String keyspaceName;
     private final long lease;
     private final Optional<Bytes> value;
+    private final LockCommands.Existing existing;
     private final boolean hasTimeout;
     private final long deadlineNanos;
     private LockQueue queue;
 
     /** The create revision of this call's queue entry; 0 until the entry exists. */
     private long createRevision;
+
+    /** The entry's mod revision when this call took or found it; 0 if the call only waits. */
+    private long modRevision;
 
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
     private Bytes predecessor = Bytes.EMPTY;
@@ -78,6 +82,10 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         this.keyspaceName = request.getContext().getKeyspace();
         this.lease = request.getLease();
         this.value = value;
+        this.existing =
+                request.getTakesOver()
+                        ? LockCommands.Existing.REWRITTEN
+                        : LockCommands.Existing.KEPT;
         this.createRevision = request.getCreateRevision();
         this.hasTimeout = request.getWaitMs() != 0;
         long waitMs = hasTimeout ? request.getWaitMs() : WAIT_MS_MAX;
@@ -105,17 +113,18 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     }
 
     private void enqueue() {
-        StreamObserver<OptionalLong> entered =
+        StreamObserver<Optional<Version>> entered =
                 Observers.of(
                         this::enqueued,
                         refused -> Responses.fail(call, (StatusRuntimeException) refused));
-        Command command = LockCommands.enqueue(queue, lease, value);
+        Command command = LockCommands.enqueue(queue, lease, value, existing);
         WriteSubmitter writes = service.group().writes();
         writes.command(permit, command, entered, (outcome, _) -> LockCommands.enqueued(outcome));
     }
 
-    private void enqueued(OptionalLong created) {
-        createRevision = created.orElse(0);
+    private void enqueued(Optional<Version> entry) {
+        createRevision = entry.map(Version::createRevision).orElse(0L);
+        modRevision = entry.map(Version::modRevision).orElse(0L);
         if (createRevision != 0) checkRank();
         else Responses.fail(call, keyIsTaken());
     }
@@ -204,6 +213,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     /** {@code isFirst} is true if the caller heads the lock's queue, false if it timed out. */
     private void respond(ResponseHeader seen, boolean isFirst) {
         var response = LockResponse.newBuilder().setHeader(seen).setHeld(isFirst);
+        response.setModRevision(modRevision);
         response.getFenceBuilder()
                 .setKeyspace(keyspaceName)
                 .setKey(Payloads.toWire(queue.key(lease)))

@@ -59,7 +59,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> responses) {
-        dequeue(request.getFence(), responses, LocksService::unlocked);
+        dequeue(request.getFence(), request.getModRevision(), responses, LocksService::unlocked);
     }
 
     private static UnlockResponse unlocked(ResponseHeader header, Boolean isReleased) {
@@ -73,6 +73,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
      */
     private <R> void dequeue(
             Fence place,
+            long modRevision,
             StreamObserver<R> responses,
             BiFunction<ResponseHeader, Boolean, R> response) {
         Permit permit = Permit.ofCall().forLock();
@@ -80,7 +81,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
                 (done, at) -> response.apply(header(done, at), LockCommands.dequeued(done));
         IntConsumer submit =
                 keyspace -> {
-                    Command command = LockCommands.dequeue(keyspace, place);
+                    Command command = LockCommands.dequeue(keyspace, place, modRevision);
                     group.writes().command(permit, command, responses, respond);
                 };
         group.names().resolve(place.getKeyspace(), responses, submit);
@@ -100,6 +101,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
                         .setLease(request.getLease())
                         .setCreateRevision(request.getCreateRevision())
                         .setWaitMs(request.getWaitMs())
+                        .setTakesOver(request.getTakesOver())
                         .build();
         Optional<Bytes> value = Optional.of(Requests.bytes(request.getValue()));
         new LockWaiter<>(this, lock, value, responses, LocksService::campaigned).begin();
@@ -110,6 +112,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
                 .setHeader(lock.getHeader())
                 .setFence(lock.getFence())
                 .setElected(lock.getHeld())
+                .setModRevision(lock.getModRevision())
                 .build();
     }
 
@@ -133,7 +136,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
 
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> responses) {
-        dequeue(request.getFence(), responses, LocksService::resigned);
+        dequeue(request.getFence(), 0, responses, LocksService::resigned);
     }
 
     private static ResignResponse resigned(ResponseHeader header, Boolean isResigned) {

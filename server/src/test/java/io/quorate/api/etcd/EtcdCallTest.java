@@ -19,6 +19,7 @@ import io.quorate.api.group.ServiceFixture;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.RightsSync;
 import io.quorate.auth.SelectedKeyspace;
+import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
@@ -38,12 +39,15 @@ import io.quorate.v1.Fence;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.UnlockRequest;
+import io.quorate.v1.UnlockResponse;
 
 import org.junit.jupiter.api.Test;
 
@@ -62,7 +66,12 @@ final class EtcdCallTest {
 
     private static final ResponseHeader WRITE = ResponseHeader.newBuilder().setRevision(5).build();
     private static final Fence PLACE =
-            Fence.newBuilder().setKey(ByteString.copyFromUtf8("name/1")).build();
+            Fence.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("name/1"))
+                    .setCreateRevision(5)
+                    .build();
+    private static final UnlockRequest LEAVE =
+            UnlockRequest.newBuilder().setFence(PLACE).setModRevision(5).build();
     private static final ByteString LIST = ByteString.copyFromUtf8("list");
     private static final ByteString LARGE = ByteString.copyFromUtf8("large");
     private static final EtcdLock.LockRequest LOCK =
@@ -79,7 +88,13 @@ final class EtcdCallTest {
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ServiceFixture follower = new ServiceFixture();
-    private final List<Fence> unlocked = new ArrayList<>();
+    private final EtcdLocks locks = new EtcdLocks();
+
+    /** The requests to join a lock's queue that the leader has not answered. */
+    private final List<StreamObserver<LockResponse>> joining = new ArrayList<>();
+
+    private final List<UnlockRequest> unlocked = new ArrayList<>();
+    private final List<StreamObserver<UnlockResponse>> unlocking = new ArrayList<>();
     private final List<DeleteRequest> deletes = new ArrayList<>();
     private boolean isFenced;
     private int counts;
@@ -136,18 +151,16 @@ final class EtcdCallTest {
                 "3.5.0");
     }
 
-    /** It grants each lock at once. A compaction passes the first count of a range. */
+    /** A compaction passes the first count of a range. */
     private List<ServerServiceDefinition> leader() {
-        var held = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(true).build();
-        var locks =
+        var ofLocks =
                 ServerServiceDefinition.builder(LocksGrpc.SERVICE_NAME)
                         .addMethod(
                                 LocksGrpc.getLockMethod(),
-                                ServerCalls.asyncUnaryCall((_, to) -> Responses.send(to, held)))
+                                ServerCalls.asyncUnaryCall(this::takeLock))
                         .addMethod(
                                 LocksGrpc.getUnlockMethod(),
-                                ServerCalls.asyncUnaryCall(
-                                        (request, _) -> unlocked.add(request.getFence())));
+                                ServerCalls.asyncUnaryCall(this::takeUnlock));
         var kv =
                 ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
                         .addMethod(
@@ -155,7 +168,17 @@ final class EtcdCallTest {
                                 ServerCalls.asyncServerStreamingCall(this::range))
                         .addMethod(
                                 KvGrpc.getDeleteMethod(), ServerCalls.asyncUnaryCall(this::delete));
-        return List.of(locks.build(), kv.build());
+        return List.of(ofLocks.build(), kv.build());
+    }
+
+    private void takeLock(LockRequest request, StreamObserver<LockResponse> to) {
+        assertTrue(request.getTakesOver());
+        if (request.getCreateRevision() == 0) joining.add(to);
+    }
+
+    private void takeUnlock(UnlockRequest request, StreamObserver<UnlockResponse> to) {
+        unlocked.add(request);
+        unlocking.add(to);
     }
 
     private void range(RangeRequest request, StreamObserver<RangeResponse> to) {
@@ -347,10 +370,17 @@ final class EtcdCallTest {
                 Status.fromThrowable(header.exceptionNow()).getDescription());
     }
 
+    /** The leader answers that the place was last written at {@code modRevision}. */
+    private void join(long modRevision, boolean isHeld) {
+        var place = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(isHeld);
+        Responses.send(joining.removeFirst(), place.setModRevision(modRevision).build());
+        loop.runPendingTasks();
+    }
+
     @Test
     void theHolderOfALockLearnsItEvenIfTheMemberGivesUp() {
-        CompletableFuture<EtcdLock.LockResponse> response = EtcdLocks.lock(call, LOCK);
-        loop.runPendingTasks();
+        CompletableFuture<EtcdLock.LockResponse> response = locks.lock(call, LOCK);
+        join(5, true);
         assertFalse(response.isDone());
         isFenced = true;
         turn(Optional.of(new Failure.NotConfirmed()));
@@ -363,11 +393,72 @@ final class EtcdCallTest {
 
     @Test
     void aHolderThatLeavesBeforeItsResponseGivesUpTheLockAtOnce() {
-        var _ = EtcdLocks.lock(call, LOCK);
-        loop.runPendingTasks();
+        var _ = locks.lock(call, LOCK);
+        join(5, true);
         call.end();
         loop.runPendingTasks();
 
-        assertEquals(List.of(PLACE), unlocked);
+        assertEquals(List.of(LEAVE), unlocked);
+    }
+
+    @Test
+    void aCallThatFindsItsLeaseHoldingTheLockNeverReleasesIt() {
+        var _ = locks.lock(call, LOCK);
+        join(6, true);
+        call.end();
+        loop.runPendingTasks();
+
+        assertEquals(List.of(), unlocked);
+    }
+
+    @Test
+    void anAbandonedCallRemovesOnlyAPlaceThatItHasCreated() {
+        for (long modRevision : List.of(6L, 5L)) {
+            EtcdCall abandoned = newCall();
+            var _ = locks.lock(abandoned, LOCK);
+            abandoned.end();
+            join(modRevision, false);
+        }
+
+        assertEquals(List.of(LEAVE), unlocked);
+    }
+
+    @Test
+    void anAbandonedCallDoesNotJoinTheQueueAfterAnElection() {
+        var _ = locks.lock(call, LOCK);
+        call.end();
+        joining.removeFirst()
+                .onError(follower.failures.of(new Failure.NotLeader(Optional.empty())));
+        turn(Optional.empty());
+
+        assertEquals(List.of(), joining);
+    }
+
+    @Test
+    void aStopWaitsUntilItsWaitersHaveLeftTheQueueAlsoIfAnAnswerIsLost() {
+        var response = locks.lock(call, LOCK);
+        join(6, false);
+        CompletableFuture<Void> stopped = locks.stop();
+        assertTrue(EtcdAvailability.isTurnedAway(Status.fromThrowable(response.exceptionNow())));
+        unlocking.removeFirst().onError(follower.failures.of(new Failure.OutcomeUnknown("lost")));
+        turn(Optional.empty());
+        assertFalse(stopped.isDone());
+
+        Responses.send(unlocking.removeFirst(), UnlockResponse.getDefaultInstance());
+        assertTrue(stopped.isDone());
+        UnlockRequest leave = LEAVE.toBuilder().setModRevision(6).build();
+        assertEquals(List.of(leave, leave), unlocked);
+    }
+
+    @Test
+    void aRemovedMemberLosesItsWatchStreamsSoThatTheirClientsResumeThem() {
+        var responses = new FakeCall<Etcd.WatchResponse>();
+        var partial = new PartialRevisions(_ -> {}, 1_600);
+        var stream = new EtcdWatchStream(call, responses, new Metadata(), partial);
+        new EtcdWatch(stream, call, 1, Etcd.WatchCreateRequest.getDefaultInstance())
+                .ended(Optional.of(AccessErrors.notMember()));
+
+        assertEquals(List.of(), responses.responses);
+        assertTrue(AccessErrors.isNotMember(responses.failure.orElseThrow()));
     }
 }

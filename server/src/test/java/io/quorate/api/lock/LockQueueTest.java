@@ -13,6 +13,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
@@ -160,15 +161,20 @@ class LockQueueTest {
     private long enter(LockQueue queue, long lease, Optional<Bytes> value) {
         if (!machine.leases(Owner.ANYONE).contains(lease))
             apply(new Command.GrantLease(lease, 1L << 40));
-        return LockCommands.enqueued(apply(LockCommands.enqueue(queue, lease, value))).orElse(0);
+        return LockCommands.enqueued(
+                        apply(
+                                LockCommands.enqueue(
+                                        queue, lease, value, LockCommands.Existing.KEPT)))
+                .map(Version::createRevision)
+                .orElse(0L);
     }
 
     @Test
     void leavingTheQueueReportsItsRevision() {
         long created = enter(QUEUE, 1, ANY);
-        var left = apply(LockCommands.dequeue(1, place(1, created)));
+        var left = apply(LockCommands.dequeue(1, place(1, created), 0));
         assertEquals(created + 1, LockCommands.txn(left).revision());
-        var said = apply(LockCommands.dequeue(1, place(1, created)));
+        var said = apply(LockCommands.dequeue(1, place(1, created), 0));
         assertEquals(created + 1, LockCommands.txn(said).revision(), "it changed nothing");
     }
 
@@ -180,7 +186,7 @@ class LockQueueTest {
     }
 
     private boolean leave(long lease, long created) {
-        return LockCommands.dequeued(apply(LockCommands.dequeue(1, place(lease, created))));
+        return LockCommands.dequeued(apply(LockCommands.dequeue(1, place(lease, created), 0)));
     }
 
     private Outcome apply(Command command) {

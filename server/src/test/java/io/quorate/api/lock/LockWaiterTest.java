@@ -92,6 +92,35 @@ final class LockWaiterTest {
     }
 
     @Test
+    void aPlaceThatWasTakenOverIsReleasedOnlyAtItsNewModRevision() {
+        var again = new FakeCall<LockResponse>();
+        service.lock(
+                LockRequest.newBuilder().setName(NAME).setLease(1).setTakesOver(true).build(),
+                again);
+        served.settle();
+        LockResponse taken = again.responses.getFirst();
+        assertEquals(held, taken.getFence());
+        assertEquals(held.getCreateRevision() + 1, taken.getModRevision());
+
+        assertFalse(unlockIfWrittenAt(held.getCreateRevision()));
+        assertTrue(unlockIfWrittenAt(taken.getModRevision()));
+    }
+
+    private boolean unlockIfWrittenAt(long modRevision) {
+        var call = new FakeCall<UnlockResponse>();
+        service.unlock(
+                UnlockRequest.newBuilder().setFence(held).setModRevision(modRevision).build(),
+                call);
+        served.settle();
+        return call.responses.getFirst().getReleased();
+    }
+
+    @Test
+    void aPlainRepetitionDoesNotWriteItsPlaceAgain() {
+        assertEquals(held.getCreateRevision(), ask(1, 0).responses.getFirst().getModRevision());
+    }
+
+    @Test
     void aWaiterGetsTheLockWhenItIsFree() {
         FakeCall<LockResponse> second = ask(2, 0);
         FakeCall<LockResponse> third = ask(3, 0);

@@ -62,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /** Keyspaces as whole etcds, chosen by a port, a header or a user's home. */
@@ -203,11 +204,13 @@ class TenantsIT {
     }
 
     @Test
-    void aWaiterAtAMemberWithoutAReplicaGetsItsLockAfterTheReplicaRestarts() throws Exception {
+    void aWaiterAtAMemberWithoutAReplicaOutlastsTheReplicaAndLeavesWithItsMember()
+            throws Exception {
         start();
         kvctl(0, "keyspace create shop --group new --copies 1");
         KvdNode holder = cluster.node(holder());
-        var shop = opened(new EtcdClient(ports.get(others().getFirst().id())));
+        KvdNode called = others().getFirst();
+        var shop = opened(new EtcdClient(ports.get(called.id())));
         EtcdLock.LockResponse held = lock(shop);
         var waiter = CompletableFuture.supplyAsync(() -> lock(shop), Thread::startVirtualThread);
         Eventually.holds(() -> assertEquals(2, shop.range(EtcdClient.prefix("k/")).getCount()));
@@ -223,6 +226,13 @@ class TenantsIT {
         assertEquals(1, queue.getCount());
         assertEquals(queue.getKvs(0).getKey(), next.getKey());
         assertEquals(queue.getHeader(), next.getHeader());
+
+        var last = CompletableFuture.supplyAsync(() -> lock(shop), Thread::startVirtualThread);
+        Eventually.holds(() -> assertEquals(2, shop.range(EtcdClient.prefix("k/")).getCount()));
+        var atHolder = opened(new EtcdClient(ports.get(holder.id())));
+        assertEquals(0, called.terminate());
+        assertThrows(ExecutionException.class, last::get);
+        assertEquals(queue.getKvsList(), atHolder.range(EtcdClient.prefix("k/")).getKvsList());
     }
 
     private static EtcdLock.LockResponse lock(EtcdClient client) {
