@@ -13,13 +13,15 @@ import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.BatchCost;
 import io.quorate.core.state.row.EmptyRanges;
 import io.quorate.core.state.row.LatestCache;
-import io.quorate.core.state.row.StoredRowIterator;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -64,8 +66,15 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
     private final BatchCost cost;
 
-    /** Each key with a TTL has its own lease. Caches such keys by lease id, to save seeks. */
-    private final LatestCache ttlKeyCache;
+    /**
+     * Caches a lease's only key in the store by the lease's id, so that the end of the lease needs
+     * no seek. An empty value says that the lease has no key. Each key with a TTL has a lease of
+     * its own, and so do most keys of locks and service registries.
+     */
+    private final LatestCache onlyKeys;
+
+    /** The leases that clients were granted in the current batch. */
+    private final List<Long> granted = new ArrayList<>();
 
     public interface KeyVisitor {
         /** Receives a key in its stored form. Returns whether to continue. */
@@ -80,7 +89,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     public LeaseTable(Store store, IncrementalDigest digest, BatchCost cost, LatestCache cache) {
         super(LeaseRows.LEASE, digest);
         this.deadlines = new LeaseExpiryQueue(LastPromotion.of(store).time());
-        this.ttlKeyCache = cache.newSharedCache();
+        this.onlyKeys = cache.newSharedCache();
         this.cost = cost;
         load(store, LeaseRecord::decode);
     }
@@ -89,6 +98,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     public void begin() {
         super.begin();
         attachments.clear();
+        granted.clear();
     }
 
     @Override
@@ -139,6 +149,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         }
         LeaseRecord lease = LeaseRecord.granted(command.ttlNanos(), now, owner);
         change(id, Optional.of(lease));
+        if (id < TTL_LEASE_ID_MIN) granted.add(id);
         return leased(id, lease, now);
     }
 
@@ -290,17 +301,34 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
             return;
         }
         NavigableMap<Bytes, Attachment> rows = new TreeMap<>(attachments.subMap(from, to));
-        try (var stored = inStore.of(id, empty, cost)) {
-            Optional<Bytes> next = next(stored);
-            while (next.isPresent() || !rows.isEmpty()) {
-                boolean fromBatch =
-                        next.isEmpty()
-                                || (!rows.isEmpty() && rows.firstKey().compareTo(next.get()) <= 0);
-                Bytes row = fromBatch ? rows.firstKey() : next.get();
-                if (next.isPresent() && next.get().equals(row)) next = next(stored);
-                boolean isEnded = fromBatch && rows.pollFirstEntry().getValue() == Attachment.ENDED;
-                if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
+        Optional<Bytes> cached =
+                id < TTL_LEASE_ID_MIN ? onlyKeys.get(cacheKey(id)) : Optional.empty();
+        if (cached.isEmpty()) {
+            try (var stored = inStore.of(id, empty, cost)) {
+                merge(rows, stored, visitor);
             }
+        } else if (cached.get().isEmpty()) {
+            merge(rows, Collections.emptyIterator(), visitor);
+        } else {
+            var row = Map.entry(LeaseRows.attached(id, cached.get()), Bytes.EMPTY);
+            merge(rows, List.of(row).iterator(), visitor);
+        }
+    }
+
+    /** Visits a lease's stored rows as the batch has changed them. Consumes {@code rows}. */
+    private static void merge(
+            NavigableMap<Bytes, Attachment> rows,
+            Iterator<Map.Entry<Bytes, Bytes>> stored,
+            KeyVisitor visitor) {
+        Optional<Bytes> next = next(stored);
+        while (next.isPresent() || !rows.isEmpty()) {
+            boolean fromBatch =
+                    next.isEmpty()
+                            || (!rows.isEmpty() && rows.firstKey().compareTo(next.get()) <= 0);
+            Bytes row = fromBatch ? rows.firstKey() : next.get();
+            if (next.isPresent() && next.get().equals(row)) next = next(stored);
+            boolean isEnded = fromBatch && rows.pollFirstEntry().getValue() == Attachment.ENDED;
+            if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
         }
     }
 
@@ -311,8 +339,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
             if (row.getValue() == Attachment.MADE)
                 return Optional.of(LeaseRows.latest(row.getKey()));
         }
-        return ttlKeyCache
-                .get(cacheKey(id))
+        return onlyKeys.get(cacheKey(id))
                 .map(cached -> Bytes.wrap(cached.toArray()))
                 .or(() -> inStore.singleKey(id).map(LeaseRows::latest));
     }
@@ -322,7 +349,7 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
         return key(SplitMix64.mix(id));
     }
 
-    private static Optional<Bytes> next(StoredRowIterator<Bytes> rows) {
+    private static Optional<Bytes> next(Iterator<Map.Entry<Bytes, Bytes>> rows) {
         return rows.hasNext() ? Optional.of(rows.next().getKey()) : Optional.empty();
     }
 
@@ -340,6 +367,8 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     @Override
     public void commit() {
         super.commit();
+        for (long id : granted) onlyKeys.put(cacheKey(id), Bytes.EMPTY, Bytes.EMPTY);
+        granted.clear();
         attachments.forEach(this::updateCaches);
         attachments.clear();
     }
@@ -347,10 +376,12 @@ public final class LeaseTable extends ExpiringTable<LeaseRecord> {
     private void updateCaches(Bytes row, Attachment attachment) {
         if (attachment == Attachment.MADE) empty.markFilled(row);
         long id = id(row);
-        if (id < TTL_LEASE_ID_MIN) return;
-        switch (attachment) {
-            case MADE -> ttlKeyCache.put(cacheKey(id), LeaseRows.latest(row), Bytes.EMPTY);
-            case ENDED -> ttlKeyCache.remove(cacheKey(id));
-        }
+        Bytes key = cacheKey(id);
+        boolean isOnlyKey =
+                attachment == Attachment.MADE
+                        && (id >= TTL_LEASE_ID_MIN
+                                || onlyKeys.get(key).filter(Bytes::isEmpty).isPresent());
+        if (isOnlyKey) onlyKeys.put(key, LeaseRows.latest(row), Bytes.EMPTY);
+        else onlyKeys.remove(key);
     }
 }

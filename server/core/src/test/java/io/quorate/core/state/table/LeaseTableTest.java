@@ -19,6 +19,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.StoreCursor;
@@ -31,7 +32,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 class LeaseTableTest {
 
@@ -288,6 +291,34 @@ class LeaseTableTest {
         assertEquals(
                 new Outcome.Deleted(4, 1),
                 apply(put("a", 0), put("a", lease), new Command.RevokeLease(lease)));
+    }
+
+    @Test
+    void aRevokeFindsTheSameKeysInTheCacheAsInTheStore() {
+        var uncached = new MemoryStore();
+        var random = new SplittableRandom(1);
+        for (int batch = 0; batch < 3_000; batch++) {
+            List<Entry> entries =
+                    entries(
+                            Stream.generate(() -> leaseCommand(random))
+                                    .limit(random.nextInt(1, 4))
+                                    .toArray(Command[]::new));
+            assertEquals(
+                    new KeyValueMachine(uncached, new LatestCache(0)).apply(entries),
+                    machine.apply(entries),
+                    "batch " + batch + " of seed 1");
+        }
+    }
+
+    private static Command leaseCommand(SplittableRandom random) {
+        long lease = random.nextInt(1, 3);
+        String key = "k" + random.nextInt(3);
+        return switch (random.nextInt(7)) {
+            case 0, 1 -> new Command.GrantLease(lease, TTL);
+            case 2 -> new Command.RevokeLease(lease);
+            case 3 -> new Command.Delete(1, bytes(key));
+            default -> put(key, lease);
+        };
     }
 
     @Test
