@@ -12,12 +12,14 @@ import io.quorate.v1.TxnDelete;
 import io.quorate.v1.TxnDeleteResult;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnOperationResult;
+import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnPutResult;
 import io.quorate.v1.TxnRead;
 import io.quorate.v1.TxnReadResult;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.TxnResult;
 
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -36,9 +38,9 @@ import java.util.stream.Stream;
 final class TxnPlan {
 
     private final TxnStep.Branch root;
-    private final IdentityHashMap<Etcd.RequestOp, Boolean> decisions = new IdentityHashMap<>();
+    private final IdentityHashMap<Etcd.RequestOp, Boolean> decisions = new IdentityHashMap<>(2);
     private final IdentityHashMap<Etcd.RequestOp, Etcd.ResponseOp> results =
-            new IdentityHashMap<>();
+            new IdentityHashMap<>(2);
 
     /**
      * How many more steps may be duplicated. When a nested transaction's condition is moved to the
@@ -58,19 +60,25 @@ final class TxnPlan {
     }
 
     private List<TxnStep> hoist(List<TxnStep> steps) {
-        for (int i = 0; i < steps.size() && steps.size() > 1; i++) {
+        boolean isNested = false;
+        for (int i = 0; i < steps.size(); i++) {
             if (!(steps.get(i) instanceof TxnStep.Branch branch)) continue;
+            isNested = true;
             List<TxnStep> before = steps.subList(0, i);
             List<TxnStep> after = steps.subList(i + 1, steps.size());
-            if (!mustPrecede(branch, before)) continue;
-            copiesLeft -=
-                    Stream.concat(before.stream(), after.stream()).flatMap(TxnStep::all).count();
+            if (steps.size() == 1 || !mustPrecede(branch, before)) continue;
+            copiesLeft -= withNested(before).count() + withNested(after).count();
             if (copiesLeft < 0) throw EtcdError.TOO_MANY_OPERATIONS.exception();
             return List.of(branch.map(own -> hoist(concat(before, own, after))));
         }
+        if (!isNested) return steps;
         return steps.stream()
                 .map(step -> step instanceof TxnStep.Branch branch ? branch.map(this::hoist) : step)
                 .toList();
+    }
+
+    private static Stream<TxnStep> withNested(List<TxnStep> steps) {
+        return steps.stream().flatMap(step -> step.all().stream());
     }
 
     private static List<TxnStep> concat(
@@ -80,15 +88,14 @@ final class TxnPlan {
 
     private static boolean mustPrecede(TxnStep.Branch branch, List<TxnStep> before) {
         List<EtcdKeys> written =
-                before.stream()
-                        .flatMap(TxnStep::all)
-                        .flatMap(step -> step.written().stream())
-                        .toList();
+                withNested(before).flatMap(step -> step.written().stream()).toList();
         Stream<EtcdKeys> compared =
-                branch.branches()
+                branch.all().stream()
+                        .filter(TxnStep.Branch.class::isInstance)
+                        .map(TxnStep.Branch.class::cast)
                         .flatMap(nested -> nested.compares().stream())
                         .map(TxnParser::keys);
-        return branch.all().anyMatch(TxnStep.Failing.class::isInstance)
+        return branch.all().stream().anyMatch(TxnStep.Failing.class::isInstance)
                 || compared.anyMatch(keys -> written.stream().anyMatch(keys::overlaps));
     }
 
@@ -99,7 +106,7 @@ final class TxnPlan {
     private static Txn txn(TxnStep.Branch branch, int depth) {
         if (depth > Limits.TXN_DEPTH_MAX) throw EtcdError.TOO_MANY_OPERATIONS.exception();
         var txn = Txn.newBuilder();
-        branch.compares().forEach(compare -> compare(compare).ifPresent(txn::addCompares));
+        for (Etcd.Compare compare : branch.compares()) compare(compare).ifPresent(txn::addCompares);
         return txn.addAllSuccess(operations(branch.success(), depth))
                 .addAllFailure(operations(branch.failure(), depth))
                 .build();
@@ -107,45 +114,46 @@ final class TxnPlan {
 
     private static List<TxnOperation> operations(List<TxnStep> steps, int depth) {
         if (failure(steps).isPresent()) return List.of();
-        return steps.stream()
-                .flatMap(step -> operations(step, depth).stream())
-                .map(TxnOperation.Builder::build)
-                .toList();
+        List<TxnOperation> operations = new ArrayList<>(steps.size());
+        for (TxnStep step : steps) translate(step, depth, operations);
+        return operations;
     }
 
     private static Optional<StatusRuntimeException> failure(List<TxnStep> steps) {
-        return steps.stream()
-                .filter(TxnStep.Failing.class::isInstance)
-                .map(step -> ((TxnStep.Failing) step).why())
-                .findFirst();
+        for (TxnStep step : steps) {
+            if (step instanceof TxnStep.Failing failing) return Optional.of(failing.why());
+        }
+        return Optional.empty();
     }
 
-    private static List<TxnOperation.Builder> operations(TxnStep step, int depth) {
+    /** Adds the operations that carry out a step to {@code operations}. */
+    private static void translate(TxnStep step, int depth, List<TxnOperation> operations) {
         var operation = TxnOperation.newBuilder();
-        return switch (step) {
-            case TxnStep.Put(var _, Etcd.PutRequest put) -> {
-                operation
-                        .getPutBuilder()
-                        .setKey(put.getKey())
-                        .setValue(put.getValue())
-                        .setLease(put.getLease())
-                        .setReturnPrevious(put.getPrevKv());
-                yield List.of(operation);
+        switch (step) {
+            case TxnStep.Put(var _, Etcd.PutRequest request) -> {
+                var put =
+                        TxnPut.newBuilder()
+                                .setKey(request.getKey())
+                                .setValue(request.getValue())
+                                .setLease(request.getLease())
+                                .setReturnPrevious(request.getPrevKv());
+                operations.add(operation.setPut(put).build());
             }
             case TxnStep.Delete(Etcd.RequestOp origin, EtcdKeys keys) -> {
                 var delete = TxnDelete.newBuilder();
                 if (keys.isOne()) delete.setKey(keys.start());
                 else delete.setRange(keys.range());
                 delete.setReturnPrevious(origin.getRequestDeleteRange().getPrevKv());
-                yield List.of(operation.setDelete(delete));
+                operations.add(operation.setDelete(delete).build());
             }
-            case TxnStep.Read(var _, RangeQuery query) ->
-                    reads(query).stream()
-                            .map(read -> TxnOperation.newBuilder().setRead(read))
-                            .toList();
-            case TxnStep.Branch branch -> List.of(operation.setTxn(txn(branch, depth + 1)));
-            case TxnStep.Known _, TxnStep.Failing _ -> List.of();
-        };
+            case TxnStep.Read(var _, RangeQuery query) -> {
+                for (TxnRead.Builder read : reads(query))
+                    operations.add(operation.setRead(read).build());
+            }
+            case TxnStep.Branch branch ->
+                    operations.add(operation.setTxn(txn(branch, depth + 1)).build());
+            case TxnStep.Known _, TxnStep.Failing _ -> {}
+        }
     }
 
     /**
