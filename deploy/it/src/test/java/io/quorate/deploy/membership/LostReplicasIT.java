@@ -40,7 +40,11 @@ class LostReplicasIT {
         client.keyspaces().createPlaced(name, KeyspaceLimits.NONE, copies, "");
         client.exactlyOnce().keyspace(name).put(Bytes.utf8("key"), Bytes.utf8(name));
         for (KvdNode node : cluster.nodes()) assertHolds(node, name);
-        Placement.Group group = client.placement().status().groups().getLast();
+        Placement.Group group =
+                client.placement().status().groups().stream()
+                        .filter(its -> its.keyspace().equals(name))
+                        .findAny()
+                        .orElseThrow();
         Stream.concat(group.replicas().stream(), group.learners().stream())
                 .forEach(id -> awaitOwnCopy(cluster.node(id), name));
     }
@@ -48,9 +52,8 @@ class LostReplicasIT {
     /** A member that has not opened its replica yet answers with the copy of another. */
     private static void awaitOwnCopy(KvdNode node, String name) {
         Eventually.holds(() -> {
-            try (var one = LongTimeoutClient.of(node.clientAddress())) {
-                var eventual = one.options().withConsistency(Consistency.EVENTUAL);
-                var found = one.with(eventual).keyspace(name).get(Bytes.utf8("key"));
+            try (var one = LongTimeoutClient.of(node.clientAddress(), Consistency.EVENTUAL)) {
+                var found = one.keyspace(name).get(Bytes.utf8("key"));
                 assertEquals(node.id(), found.header().node());
                 assertTrue(found.kv().isPresent());
             }
