@@ -1,23 +1,27 @@
 package io.quorate.api.etcd;
 
 import io.grpc.Status;
-import io.quorate.v1.CampaignResponse;
-import io.quorate.v1.Fence;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
-import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.UnlockRequest;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * One call of etcd's Lock or Campaign, which joins a lock's queue and waits until it is first. As
  * in etcd, a call that fails or is canceled leaves the queue. Runs on the event loop.
  *
- * <p>All calls with the same lease share one queue entry, and a client may repeat its call at any
- * member while the earlier one is still leaving. So each call takes the entry over by writing it,
- * and removes it only if no other call has written it since. Otherwise the earlier call could
- * release a lock that the later one holds.
+ * <p>All calls with the same lease share one queue entry. A client may repeat its call at any
+ * member while the earlier one is still joining or leaving. Three rules keep one call from removing
+ * an entry with which another holds the lock:
+ *
+ * <ol>
+ *   <li>A call joins by writing the entry, and removes it only if nobody has written it since.
+ *   <li>A call never removes an entry that it has found at the head of the queue.
+ *   <li>If another call has written the entry last, this call writes it again before it reports the
+ *       lock as held.
+ * </ol>
  */
 final class EtcdLockWaiter {
 
@@ -25,40 +29,16 @@ final class EtcdLockWaiter {
     private static final long WAIT_MILLIS = 3_000;
 
     /**
-     * The caller's entry in the queue of a lock or an election. The first entry holds the lock.
-     *
-     * @param modRevision the revision at which the request wrote the entry. It is 0 if the request
-     *     only waited, or if the leader runs release 0.4.0
-     */
-    record Place(
-            ResponseHeader header, Fence fence, long lease, long modRevision, boolean isFirst) {
-
-        static Place of(LockResponse lock, long lease) {
-            return new Place(
-                    lock.getHeader(),
-                    lock.getFence(),
-                    lease,
-                    lock.getModRevision(),
-                    lock.getHeld());
-        }
-
-        static Place of(CampaignResponse won, long lease) {
-            return new Place(
-                    won.getHeader(), won.getFence(), lease, won.getModRevision(), won.getElected());
-        }
-    }
-
-    /**
      * One request for a lock. It joins the lock's queue if {@code createRevision} is 0. Otherwise
-     * it waits with the queue entry that was created at that revision.
+     * it waits with the queue entry that was created at that revision. A leader of release 0.4.0
+     * leaves the response's mod revisions 0.
      */
     interface Attempt {
-        CompletableFuture<Place> make(
-                EtcdCall caller, long lease, long createRevision, long waitMillis);
+        CompletableFuture<LockResponse> make(EtcdCall caller, long createRevision, long waitMillis);
     }
 
     /** Completes when the caller holds the lock. */
-    final CompletableFuture<Place> acquired = new CompletableFuture<>();
+    final CompletableFuture<LockResponse> acquired = new CompletableFuture<>();
 
     /** Completes when the caller holds the lock, or this call has left the queue. */
     final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -66,27 +46,31 @@ final class EtcdLockWaiter {
     private final EtcdCall call;
     private final Attempt attempt;
 
+    /** The request that takes this call out of the queue; empty if the entry has to stay. */
+    private Optional<UnlockRequest> removal = Optional.empty();
+
+    /** The last request to join the queue. It completes when its response has been handled. */
+    private CompletableFuture<?> joining = CompletableFuture.completedFuture(null);
+
+    /** The mod revision with which this call has last written the entry. */
+    private long written;
+
+    /** The create revision of the entry that this call has seen at the queue's head; else 0. */
+    private long seenFirst;
+
     EtcdLockWaiter(EtcdCall call, Attempt attempt) {
         this.call = call;
         this.attempt = attempt;
     }
 
-    /**
-     * Joins the queue, without waiting there. That request is not canceled if the caller leaves, so
-     * that this member learns which entry it has created, and can remove it.
-     */
-    void start(CompletableFuture<Long> lease) {
+    void start() {
         call.onEnd(() -> fail(Status.CANCELLED.asRuntimeException()));
+        join();
         var _ =
-                lease.thenCompose(id -> attempt.make(call.uncancelable(), id, 0, 1))
-                        .whenComplete((place, why) -> {
-                            if (why == null) {
-                                joined(place);
-                            } else {
-                                fail(why);
-                                finished.complete(null);
-                            }
-                        });
+                acquired.whenComplete((_, why) -> {
+                    if (why == null) finished.complete(null);
+                    else leave();
+                });
     }
 
     /** Fails the call, unless it has the lock already. The call then leaves the queue. */
@@ -94,46 +78,55 @@ final class EtcdLockWaiter {
         acquired.completeExceptionally(why);
     }
 
-    private void joined(Place place) {
-        // An entry that this call has only found may be held by another call: by an earlier one if
-        // it is first, or by a repetition of this call if the caller has left.
-        boolean isNew = place.modRevision() == place.fence().getCreateRevision();
-        boolean mayRemove = isNew || (!place.isFirst() && !acquired.isDone());
-        var _ =
-                acquired.whenComplete((_, why) -> {
-                    if (why != null && mayRemove) remove(place);
-                    else finished.complete(null);
-                });
-        await(place);
-    }
-
     /**
-     * Waits for the lock, and then until this member has applied the write that granted it. Reports
-     * success even if that second wait fails, because the caller holds the lock all the same.
+     * Joins the queue, without waiting there. That request is not canceled if the caller leaves, so
+     * that this member learns which entry it has written, and can remove it.
      */
-    private void await(Place place) {
-        if (acquired.isDone()) return;
-        if (place.isFirst()) {
-            var applied = call.waits().applied(place.header());
-            var _ = applied.whenComplete((_, _) -> acquired.complete(place));
-            return;
-        }
-        var _ =
-                attempt.make(call, place.lease(), place.fence().getCreateRevision(), WAIT_MILLIS)
-                        .whenComplete((next, why) -> {
-                            if (why == null) await(next);
-                            else fail(why);
-                        });
+    private void join() {
+        CompletableFuture<LockResponse> joined =
+                attempt.make(call.uncancelable(), 0, 1).thenApply(this::noteWrite);
+        joining = joined;
+        await(joined);
     }
 
-    private void remove(Place place) {
-        var unlock =
-                UnlockRequest.newBuilder()
-                        .setFence(place.fence())
-                        .setModRevision(place.modRevision());
+    private LockResponse noteWrite(LockResponse place) {
+        written = place.getModRevision();
+        boolean isNew = written == place.getFence().getCreateRevision();
+        var unlock = UnlockRequest.newBuilder().setFence(place.getFence()).setModRevision(written);
+        removal = isNew || !place.getHeld() ? Optional.of(unlock.build()) : Optional.empty();
+        return place;
+    }
+
+    private void await(CompletableFuture<LockResponse> response) {
         var _ =
-                call.detached()
-                        .ask(LocksGrpc.getUnlockMethod(), unlock.build())
+                response.whenComplete((place, why) -> {
+                    if (why != null) fail(why);
+                    else if (!acquired.isDone()) proceed(place);
+                });
+    }
+
+    private void proceed(LockResponse place) {
+        long created = place.getFence().getCreateRevision();
+        if (!place.getHeld()) {
+            await(attempt.make(call, created, WAIT_MILLIS));
+        } else if (place.getHeldModRevision() == written || created == seenFirst) {
+            // The caller holds the lock even if this member fails to apply the write that says so.
+            var applied = call.waits().applied(place.getHeader());
+            var _ = applied.whenComplete((_, _) -> acquired.complete(place));
+        } else {
+            seenFirst = created;
+            join();
+        }
+    }
+
+    private void leave() {
+        var _ =
+                joining.handle((_, _) -> removal)
+                        .thenCompose(unlock ->
+                                unlock.isEmpty()
+                                        ? CompletableFuture.completedFuture(null)
+                                        : call.detached()
+                                                .ask(LocksGrpc.getUnlockMethod(), unlock.get()))
                         .whenComplete((_, _) -> finished.complete(null));
     }
 }

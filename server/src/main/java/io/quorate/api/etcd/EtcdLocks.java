@@ -9,13 +9,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.api.LocalCall;
 import io.quorate.api.etcd.EtcdLockWaiter.Attempt;
-import io.quorate.api.etcd.EtcdLockWaiter.Place;
 import io.quorate.call.EtcdError;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdElection;
 import io.quorate.etcd.EtcdLock;
 import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ElectionsGrpc;
 import io.quorate.v1.ErrorReason;
@@ -27,6 +27,7 @@ import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.ResignRequest;
@@ -63,62 +64,81 @@ final class EtcdLocks {
     private boolean isStopping;
 
     CompletableFuture<EtcdLock.LockResponse> lock(EtcdCall call, EtcdLock.LockRequest request) {
-        var lock = LockRequest.newBuilder().setName(request.getName()).setTakesOver(true);
-        Attempt attempt =
-                (caller, lease, created, millis) -> {
-                    lock.setLease(lease).setCreateRevision(created).setWaitMs(millis);
-                    return caller.ask(LocksGrpc.getLockMethod(), lock.build())
-                            .thenApply(response -> Place.of(response, lease));
-                };
-        return acquire(call, request.getLease(), attempt)
+        return leaseOf(call, request.getLease())
+                .thenCompose(lease -> acquire(call, locking(request.getName(), lease)))
                 .thenApply(place ->
                         EtcdLock.LockResponse.newBuilder()
-                                .setHeader(call.header(place.header()))
-                                .setKey(place.fence().getKey())
+                                .setHeader(call.header(place.getHeader()))
+                                .setKey(place.getFence().getKey())
                                 .build());
+    }
+
+    private static Attempt locking(ByteString name, long lease) {
+        var lock = LockRequest.newBuilder().setName(name).setLease(lease).setTakesOver(true);
+        return (caller, created, millis) ->
+                caller.ask(
+                        LocksGrpc.getLockMethod(),
+                        lock.setCreateRevision(created).setWaitMs(millis).build());
     }
 
     CompletableFuture<EtcdElection.CampaignResponse> campaign(
             EtcdCall call, EtcdElection.CampaignRequest request) {
+        return leaseOf(call, request.getLease())
+                .thenCompose(lease ->
+                        acquire(call, campaigning(request, lease))
+                                .thenApply(
+                                        place -> elected(call, request.getName(), lease, place)));
+    }
+
+    private static Attempt campaigning(EtcdElection.CampaignRequest request, long lease) {
         var campaign =
                 CampaignRequest.newBuilder()
                         .setName(request.getName())
                         .setValue(request.getValue())
+                        .setLease(lease)
                         .setTakesOver(true);
-        Attempt attempt =
-                (caller, lease, created, millis) -> {
-                    campaign.setLease(lease).setCreateRevision(created).setWaitMs(millis);
-                    return caller.ask(ElectionsGrpc.getCampaignMethod(), campaign.build())
-                            .thenApply(response -> Place.of(response, lease));
-                };
-        return acquire(call, request.getLease(), attempt)
-                .thenApply(place -> elected(call, request.getName(), place));
+        return (caller, created, millis) ->
+                caller.ask(
+                                ElectionsGrpc.getCampaignMethod(),
+                                campaign.setCreateRevision(created).setWaitMs(millis).build())
+                        .thenApply(EtcdLocks::asLock);
+    }
+
+    private static LockResponse asLock(CampaignResponse place) {
+        return LockResponse.newBuilder()
+                .setHeader(place.getHeader())
+                .setFence(place.getFence())
+                .setHeld(place.getElected())
+                .setModRevision(place.getModRevision())
+                .setHeldModRevision(place.getHeldModRevision())
+                .build();
     }
 
     private static EtcdElection.CampaignResponse elected(
-            EtcdCall call, ByteString name, Place place) {
+            EtcdCall call, ByteString name, long lease, LockResponse place) {
         var response = EtcdElection.CampaignResponse.newBuilder();
         response.getLeaderBuilder()
                 .setName(name)
-                .setKey(place.fence().getKey())
-                .setRev(place.fence().getCreateRevision())
-                .setLease(place.lease());
-        return response.setHeader(call.header(place.header())).build();
+                .setKey(place.getFence().getKey())
+                .setRev(place.getFence().getCreateRevision())
+                .setLease(lease);
+        return response.setHeader(call.header(place.getHeader())).build();
     }
 
-    private CompletableFuture<Place> acquire(EtcdCall call, long requested, Attempt attempt) {
+    /** The lease that a request names, or a new one if it names none. */
+    private static CompletableFuture<Long> leaseOf(EtcdCall call, long requested) {
         EtcdLeases.requirePossible(requested);
-        if (isStopping || call.hasEnded()) throw EtcdAvailability.turnedAway();
+        if (requested != 0) return completedFuture(requested);
         var grant = GrantLeaseRequest.newBuilder().setTtlMs(OWN_LEASE_MILLIS).build();
-        CompletableFuture<Long> lease =
-                requested != 0
-                        ? completedFuture(requested)
-                        : call.ask(LeasesGrpc.getGrantMethod(), grant)
-                                .thenApply(LeaseResponse::getLease);
+        return call.ask(LeasesGrpc.getGrantMethod(), grant).thenApply(LeaseResponse::getLease);
+    }
+
+    private CompletableFuture<LockResponse> acquire(EtcdCall call, Attempt attempt) {
+        if (isStopping || call.hasEnded()) throw EtcdAvailability.turnedAway();
         var waiter = new EtcdLockWaiter(call, attempt);
         waiters.add(waiter);
         var _ = waiter.finished.thenRun(() -> waiters.remove(waiter));
-        waiter.start(lease);
+        waiter.start();
         return EtcdErrors.replace(
                 EtcdErrors.replace(waiter.acquired, ErrorReason.LEASE_NOT_FOUND, NO_LEASE),
                 ErrorReason.FENCE_STALE,

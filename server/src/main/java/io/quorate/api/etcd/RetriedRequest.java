@@ -230,8 +230,8 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     /**
      * Whether to retry after this failure. A write that was refused for overload is not retried,
      * because its client may have given up. The exception is a write whose key is locked by a
-     * transaction across groups: that write is also refused as OVERLOADED, but is retried. So is the
-     * removal of a failed call from a lock's queue, which no client would repeat.
+     * transaction across groups: that write is also refused as OVERLOADED, but is retried. So is
+     * the removal of a failed call from a lock's queue, which no client would repeat.
      */
     private boolean isTransient(ErrorDetail detail) {
         if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();

@@ -42,7 +42,7 @@ record LockQueue(int keyspace, Bytes name) {
         record Gone() implements Rank {}
 
         /** The entry is first in the queue, so its client holds the lock. */
-        record First() implements Rank {}
+        record First(long modRevision) implements Rank {}
 
         /** The entry waits in the lock's queue, just behind the entry with this key. */
         record Behind(Bytes key) implements Rank {}
@@ -123,15 +123,14 @@ record LockQueue(int keyspace, Bytes name) {
 
     /** Finds an entry's position in the queue. Reads the disk. */
     Rank rank(KeyValueView view, Bytes key, long createRevision) {
-        boolean isThere =
+        Optional<Version> entry =
                 view.get(keyspace, key)
                         .filter(live -> live.createRevision() == createRevision)
-                        .filter(live -> isStillEntry(key, live))
-                        .isPresent();
-        if (!isThere) return new Rank.Gone();
+                        .filter(live -> isStillEntry(key, live));
+        if (entry.isEmpty()) return new Rank.Gone();
         return last(view, createRevision)
                 .<Rank>map(before -> new Rank.Behind(before.key()))
-                .orElseGet(Rank.First::new);
+                .orElseGet(() -> new Rank.First(entry.get().modRevision()));
     }
 
     /** The last entry in the lock's queue that was created before the given revision. */

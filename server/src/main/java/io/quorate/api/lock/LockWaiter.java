@@ -145,7 +145,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     private void ranked(ResponseHeader seen, LockQueue.Rank rank) {
         switch (rank) {
-            case LockQueue.Rank.First _ -> respond(seen, true);
+            case LockQueue.Rank.First(long written) ->
+                    respond(response(seen).setHeld(true).setHeldModRevision(written));
             case LockQueue.Rank.Gone _ ->
                     Responses.fail(
                             call,
@@ -166,7 +167,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private void watchAfter(long revision) {
         long left = deadlineNanos - service.clock().getAsLong();
         if (left <= 0) {
-            respond(header, false);
+            respond(response(header));
             return;
         }
         var selector = WatchSelector.allOf(KeySpan.ofKey(queue.keyspace(), predecessor));
@@ -197,7 +198,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     public void idle() {
         if (!hasTimeout) return;
         watch.ifPresent(OneShotWatch::cancel);
-        respond(header, false);
+        respond(response(header));
     }
 
     @Override
@@ -210,14 +211,17 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         enqueuedCall.onError(why);
     }
 
-    /** {@code isFirst} is true if the caller heads the lock's queue, false if it timed out. */
-    private void respond(ResponseHeader seen, boolean isFirst) {
-        var response = LockResponse.newBuilder().setHeader(seen).setHeld(isFirst);
-        response.setModRevision(modRevision);
+    /** The response of a call that is in the queue, and does not hold the lock. */
+    private LockResponse.Builder response(ResponseHeader seen) {
+        var response = LockResponse.newBuilder().setHeader(seen).setModRevision(modRevision);
         response.getFenceBuilder()
                 .setKeyspace(keyspaceName)
                 .setKey(Payloads.toWire(queue.key(lease)))
                 .setCreateRevision(createRevision);
+        return response;
+    }
+
+    private void respond(LockResponse.Builder response) {
         Responses.send(call, toResponse.apply(response.build()));
     }
 }

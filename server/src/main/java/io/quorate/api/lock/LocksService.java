@@ -113,6 +113,7 @@ public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
                 .setFence(lock.getFence())
                 .setElected(lock.getHeld())
                 .setModRevision(lock.getModRevision())
+                .setHeldModRevision(lock.getHeldModRevision())
                 .build();
     }
 

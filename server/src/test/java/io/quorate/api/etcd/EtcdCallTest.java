@@ -93,6 +93,7 @@ final class EtcdCallTest {
     /** The requests to join a lock's queue that the leader has not answered. */
     private final List<StreamObserver<LockResponse>> joining = new ArrayList<>();
 
+    private final List<StreamObserver<LockResponse>> waiting = new ArrayList<>();
     private final List<UnlockRequest> unlocked = new ArrayList<>();
     private final List<StreamObserver<UnlockResponse>> unlocking = new ArrayList<>();
     private final List<DeleteRequest> deletes = new ArrayList<>();
@@ -174,6 +175,7 @@ final class EtcdCallTest {
     private void takeLock(LockRequest request, StreamObserver<LockResponse> to) {
         assertTrue(request.getTakesOver());
         if (request.getCreateRevision() == 0) joining.add(to);
+        else waiting.add(to);
     }
 
     private void takeUnlock(UnlockRequest request, StreamObserver<UnlockResponse> to) {
@@ -372,9 +374,31 @@ final class EtcdCallTest {
 
     /** The leader answers that the place was last written at {@code modRevision}. */
     private void join(long modRevision, boolean isHeld) {
-        var place = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(isHeld);
-        Responses.send(joining.removeFirst(), place.setModRevision(modRevision).build());
+        var place = place(isHeld ? modRevision : 0).setModRevision(modRevision);
+        Responses.send(joining.removeFirst(), place.build());
         loop.runPendingTasks();
+    }
+
+    private static LockResponse.Builder place(long heldModRevision) {
+        return LockResponse.newBuilder()
+                .setHeader(WRITE)
+                .setFence(PLACE)
+                .setHeld(heldModRevision != 0)
+                .setHeldModRevision(heldModRevision);
+    }
+
+    @Test
+    void aWaiterTakesItsPlaceBackFromAnotherCallBeforeItReportsTheLock() {
+        CompletableFuture<EtcdLock.LockResponse> response = locks.lock(call, LOCK);
+        join(5, false);
+        Responses.send(waiting.removeFirst(), place(6).build());
+        turn(Optional.empty());
+        assertFalse(response.isDone());
+
+        // A call that writes the place from now on finds it first, and will not remove it.
+        Responses.send(joining.removeFirst(), place(8).setModRevision(7).build());
+        turn(Optional.empty());
+        assertEquals(PLACE.getKey(), response.resultNow().getKey());
     }
 
     @Test
@@ -412,13 +436,10 @@ final class EtcdCallTest {
     }
 
     @Test
-    void anAbandonedCallRemovesOnlyAPlaceThatItHasCreated() {
-        for (long modRevision : List.of(6L, 5L)) {
-            EtcdCall abandoned = newCall();
-            var _ = locks.lock(abandoned, LOCK);
-            abandoned.end();
-            join(modRevision, false);
-        }
+    void aCallThatIsAbandonedWhileItJoinsTheQueueLeavesItAfterwards() {
+        var _ = locks.lock(call, LOCK);
+        call.end();
+        join(5, false);
 
         assertEquals(List.of(LEAVE), unlocked);
     }

@@ -44,14 +44,14 @@ class LockQueueTest {
         long third = enter(QUEUE, 0x300, ANY);
         long first = enter(QUEUE, 0x100, ANY);
         long second = enter(QUEUE, 0x200, ANY);
-        assertEquals(new LockQueue.Rank.First(), rank(0x300, third));
+        assertEquals(new LockQueue.Rank.First(third), rank(0x300, third));
         assertEquals(new LockQueue.Rank.Behind(QUEUE.key(0x300)), rank(0x100, first));
         assertEquals(new LockQueue.Rank.Behind(QUEUE.key(0x100)), rank(0x200, second));
         leave(0x100, first);
         assertEquals(new LockQueue.Rank.Gone(), rank(0x100, first));
         assertEquals(new LockQueue.Rank.Behind(QUEUE.key(0x300)), rank(0x200, second));
         leave(0x300, third);
-        assertEquals(new LockQueue.Rank.First(), rank(0x200, second));
+        assertEquals(new LockQueue.Rank.First(second), rank(0x200, second));
     }
 
     @Test
@@ -59,7 +59,7 @@ class LockQueueTest {
         long first = enter(QUEUE, 1, ANY);
         enter(QUEUE, 2, ANY);
         assertEquals(first, enter(QUEUE, 1, ANY));
-        assertEquals(new LockQueue.Rank.First(), rank(1, first));
+        assertEquals(new LockQueue.Rank.First(first), rank(1, first));
     }
 
     @Test
@@ -69,7 +69,7 @@ class LockQueueTest {
         long again = enter(QUEUE, 1, ANY);
         assertEquals(new LockQueue.Rank.Gone(), rank(1, first));
         assertEquals(false, leave(1, first));
-        assertEquals(new LockQueue.Rank.First(), rank(1, again));
+        assertEquals(new LockQueue.Rank.First(again), rank(1, again));
     }
 
     @Test
@@ -104,7 +104,7 @@ class LockQueueTest {
             assertEquals(Optional.empty(), QUEUE.first(view));
         }
         long created = enter(QUEUE, 2, ANY);
-        assertEquals(new LockQueue.Rank.First(), rank(2, created));
+        assertEquals(new LockQueue.Rank.First(created), rank(2, created));
     }
 
     /** An application that keeps its orders under the name of a lock. */
@@ -114,7 +114,7 @@ class LockQueueTest {
         apply(order);
         apply(new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("jobs/0"), Bytes.utf8("mine")));
         long created = enter(QUEUE, 2, ANY);
-        assertEquals(new LockQueue.Rank.First(), rank(2, created));
+        assertEquals(new LockQueue.Rank.First(created), rank(2, created));
 
         assertEquals(0, enter(QUEUE, 0x17, Optional.of(Bytes.utf8("a candidate's"))));
         assertEquals(new LockQueue.Rank.Gone(), rank(0x17, 1));
@@ -131,7 +131,7 @@ class LockQueueTest {
         long second = enter(QUEUE, 2, ANY);
         apply(new Command.Put(Keyspaces.DEFAULT, QUEUE.key(1), Bytes.EMPTY));
         assertEquals(new LockQueue.Rank.Gone(), rank(1, first));
-        assertEquals(new LockQueue.Rank.First(), rank(2, second));
+        assertEquals(new LockQueue.Rank.First(second), rank(2, second));
     }
 
     @Test

@@ -101,6 +101,7 @@ final class LockWaiterTest {
         LockResponse taken = again.responses.getFirst();
         assertEquals(held, taken.getFence());
         assertEquals(held.getCreateRevision() + 1, taken.getModRevision());
+        assertEquals(taken.getModRevision(), taken.getHeldModRevision());
 
         assertFalse(unlockIfWrittenAt(held.getCreateRevision()));
         assertTrue(unlockIfWrittenAt(taken.getModRevision()));
