@@ -127,6 +127,7 @@ final class AccountEditorTest {
                 arguments(new AccountChange.SetPassword("anonymous", "hash"), invalid),
                 arguments(new AccountChange.SignOut("anonymous"), invalid),
                 arguments(new AccountChange.SetHome("root", 2), invalid),
+                arguments(new AccountChange.SetHome("anonymous", 2), invalid),
                 arguments(new AccountChange.SetHome("ann", DELETED_KEYSPACE), missing),
                 arguments(new AccountChange.SetHome("nobody", User.NO_HOME), missing),
                 arguments(new AccountChange.AddKey("anonymous", "ci", SHA256), invalid));

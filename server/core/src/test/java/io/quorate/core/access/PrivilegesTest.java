@@ -93,6 +93,19 @@ final class PrivilegesTest {
     }
 
     @Test
+    void aUserOwnsNoKeyspaceWithoutAHomeOrByAGrantOnAllOfThem() {
+        assertFalse(holds(user -> user.owns(3), range(READ, 3, "", ""), range(WRITE, 3, "", "")));
+
+        Accounts accounts =
+                TestAccounts.after(
+                        TestAccounts.with(Grant.of(READ), Grant.of(WRITE)),
+                        new AccountChange.SetHome("ann", 2));
+        Caller tenant = accounts.named("ann").orElseThrow().caller();
+        assertEquals(
+                Access.DENIED, accounts.authorize(tenant, user -> user.ownsAny(id -> id != 2)));
+    }
+
+    @Test
     void adjacentGrantsJoinInAnyOrder() {
         assertTrue(
                 holds(
@@ -199,11 +212,20 @@ final class PrivilegesTest {
     }
 
     @Test
+    void onlyReadsWritesAndLocksAreGrantedForARangeOfKeys() {
+        assertEquals(
+                List.of(READ, WRITE, LOCK),
+                Stream.of(Right.values()).filter(Right::isOfKeys).toList());
+    }
+
+    @Test
     void aUserSeesOnlyKeyspacesInWhichItHasARight() {
         Grant[] grants = {range(WRITE, 7, "a", "b"), Grant.of(LEASE)};
         assertTrue(holds(user -> user.sees(7), grants));
         assertFalse(holds(user -> user.sees(8), grants));
         assertTrue(holds(user -> user.sees(8), Grant.of(Right.OBSERVE)));
+        assertTrue(holds(user -> user.seesAny(id -> id == 7), grants));
+        assertFalse(holds(user -> user.seesAny(id -> id == 8), grants));
     }
 
     @ParameterizedTest
