@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Attributes;
 import io.grpc.Context;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -51,7 +49,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -674,55 +671,5 @@ final class AccessControlTest {
         assertEquals(Status.Code.OK, signIn(passwords, "root", "right", AFAR));
         assertEquals(2, passwords.hashes());
         passwords.stop();
-    }
-
-    /** A call without a socket, which claims an address. */
-    private static final class RecordingCall<Q, A> extends ServerCall<Q, A> {
-
-        private final MethodDescriptor<Q, A> method;
-        private final String address;
-        private final Consumer<Status.Code> closed;
-        private int requested;
-
-        RecordingCall(MethodDescriptor<Q, A> method, String address, Consumer<Status.Code> closed) {
-            this.method = method;
-            this.address = address;
-            this.closed = closed;
-        }
-
-        @Override
-        public Attributes getAttributes() {
-            return Attributes.newBuilder()
-                    .set(
-                            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
-                            new InetSocketAddress(InetAddress.ofLiteral(address), 1))
-                    .build();
-        }
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            closed.accept(status.getCode());
-        }
-
-        @Override
-        public MethodDescriptor<Q, A> getMethodDescriptor() {
-            return method;
-        }
-
-        @Override
-        public void request(int messages) {
-            requested += messages;
-        }
-
-        @Override
-        public void sendHeaders(Metadata headers) {}
-
-        @Override
-        public void sendMessage(A message) {}
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
     }
 }

@@ -112,4 +112,32 @@ final class AuthenticatorTest {
         assertFalse(Secrets.matches("right", hash.replace("pbkdf2", "other")));
         assertFalse(Secrets.matches("right", Secrets.hashOfNoPassword(1)));
     }
+
+    @Test
+    void aRevokedCertificateIdentifiesNobodyAndNotEvenAnonymous() {
+        String fingerprint = "ab".repeat(32);
+        var chain = new Credential.Certificate(Optional.of("root"), List.of("cd", fingerprint));
+        assertEquals(Optional.of("root"), userOf(chain));
+
+        node.change(new AccountChange.RevokeCertificate(fingerprint));
+
+        assertEquals(Optional.empty(), userOf(chain));
+        assertEquals(Optional.of("root"), userOf(certificateOf("root")));
+    }
+
+    @Test
+    void neitherATokenFromBeforeASignOutNorAnAnonymousCallerIsSignedIn() {
+        Credential token =
+                Credential.Token.of(
+                        Tokens.Expiry.FIXED,
+                        node.state.epoch(),
+                        node.privileges("root").user().caller(),
+                        1);
+        assertTrue(node.access.authenticator.isSignedIn(token));
+
+        node.change(new AccountChange.SignOut("root"));
+
+        assertFalse(node.access.authenticator.isSignedIn(token));
+        assertFalse(node.access.authenticator.isSignedIn(new Credential.None()));
+    }
 }

@@ -2,6 +2,7 @@ package io.quorate.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,10 +33,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +71,21 @@ final class CallAuthorizerTest {
             call.authenticate(headers, Assertions::fail, () -> {});
         node.runLoop();
         return call;
+    }
+
+    private CallAuthorizer authorizerWith(AccessPolicy policy, Credential credential) {
+        CallAuthorizer call = authorizer(policy, new Metadata());
+        call.setCredential(credential);
+        return call;
+    }
+
+    private Credential tokenOf(String user, long expiresMillis) {
+        Caller caller = node.privileges(user).user().caller();
+        return Credential.Token.of(Tokens.Expiry.FIXED, node.state.epoch(), caller, expiresMillis);
+    }
+
+    private static RemoteEnd certified(Optional<String> asNode, Optional<String> asUser) {
+        return new RemoteEnd(AFAR, "192.0.2.1", true, asNode, asUser, List.of("ab"));
     }
 
     private static Verdict beforeRequest(CallAuthorizer call) {
@@ -117,9 +135,13 @@ final class CallAuthorizerTest {
         node.close();
         node = new TestAccessControl(Optional.of(Duration.ofNanos(-1)));
         node.enable();
+        node.change(new AccountChange.GrantRole("anonymous", "unrestricted"));
         Metadata root = node.addUser("app", Grant.of(Right.ROOT));
+        CallAuthorizer open = authorizer(AccessPolicy.ACCESS_KEYS, root);
+        assertEquals(new Verdict.Allowed(), beforeRequest(open));
         node.access.tick();
         assertPasses("OPEN SIGNED_IN_OR_NODE OBSERVE RECOVER", root);
+        assertTrue(open.isOutdated());
     }
 
     @Test
@@ -142,19 +164,7 @@ final class CallAuthorizerTest {
     void anOpenStreamIsAuthorizedAgainAfterEachChangeOfRights() {
         node.enable();
         node.access.tick();
-        var checks = new AtomicInteger();
-        node.access.opened(
-                new AccessControl.OpenStream() {
-                    @Override
-                    public boolean hasExpired() {
-                        return false;
-                    }
-
-                    @Override
-                    public void reauthorize() {
-                        checks.incrementAndGet();
-                    }
-                });
+        AtomicInteger checks = node.openStream();
         node.access.tick();
         assertEquals(0, checks.get());
 
@@ -371,5 +381,158 @@ final class CallAuthorizerTest {
 
         assertTrue(call.isOutdated());
         assertEquals(Verdict.Refused.class, call.checkCredential().getClass());
+    }
+
+    @Test
+    void anOpenCallIsOutdatedOnceItsTokenExpires() {
+        node.enable();
+        CallAuthorizer call = authorizerWith(AccessPolicy.ACCESS_KEYS, tokenOf("root", 1));
+        assertFalse(call.isIdentified());
+        assertEquals(new Verdict.Allowed(), beforeRequest(call));
+        assertFalse(call.isOutdated());
+
+        node.now = Instant.ofEpochMilli(1);
+
+        assertTrue(call.isOutdated());
+    }
+
+    @Test
+    void aCallIsJudgedByTheGroupThatItIsRoutedTo() {
+        node.enable();
+        var _ = node.addKeyspaceWithGroup("theirs");
+        CallAuthorizer call =
+                authorizer(AccessPolicy.ACCESS_LEASE, node.addUser("app", Grant.of(Right.LEASE)));
+        assertEquals(new Verdict.Allowed(), beforeRequest(call));
+
+        call.setGroup(new GroupId(2));
+
+        assertInstanceOf(Verdict.Refused.class, beforeRequest(call));
+    }
+
+    @Test
+    void aCredentialCountsIfTheCatchUpShowsThatUsersAreOn() {
+        var headers = new Metadata();
+        headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(Secrets.newApiKey()));
+        CallAuthorizer call =
+                node.access.authorizer(port, AccessPolicy.ACCESS_KEYS, group, remote, headers);
+        List<Verdict> verdicts = new ArrayList<>();
+        call.authenticate(headers, Assertions::fail, () -> verdicts.add(beforeRequest(call)));
+
+        node.change(new AccountChange.Enable(""));
+        node.runLoop();
+
+        assertEquals(1, verdicts.size());
+        assertInstanceOf(Verdict.Refused.class, verdicts.getFirst());
+    }
+
+    @Test
+    void onlyAMembersCertificateWithoutAnotherCredentialCallsAsANode() {
+        node.enable();
+        node.setMembers("n1");
+        Metadata app = node.addUser("app", Grant.of(Right.READ));
+        Optional<Caller> asApp = Optional.of(node.privileges("app").user().caller());
+
+        remote = certified(Optional.of("n1"), Optional.empty());
+        assertEquals(Optional.empty(), callerOfStatus(new Metadata()));
+        assertEquals(asApp, callerOfStatus(app));
+        remote = certified(Optional.of("n9"), Optional.empty());
+        assertEquals(Optional.of(Caller.ANONYMOUS), callerOfStatus(new Metadata()));
+        remote = certified(Optional.empty(), Optional.of("app"));
+        assertEquals(asApp, callerOfStatus(new Metadata()));
+    }
+
+    private Optional<Caller> callerOfStatus(Metadata headers) {
+        CallAuthorizer call = authorizer(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, headers);
+        assertEquals(new Verdict.Allowed(), beforeRequest(call));
+        return call.permit().caller();
+    }
+
+    @Test
+    void anOpenCallOfANodeLosesItsRightsWhenTheNodeIsRemoved() {
+        node.enable();
+        node.setMembers("n1", "n2");
+        remote = certified(Optional.of("n2"), Optional.empty());
+        CallAuthorizer call = authorizer(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, new Metadata());
+        assertEquals(new Verdict.Allowed(), beforeRequest(call));
+
+        node.setMembers("n1");
+
+        assertEquals(new Verdict.Allowed(), beforeRequest(call));
+        assertEquals(Optional.of(Caller.ANONYMOUS), call.permit().caller());
+    }
+
+    @Test
+    void theMethodsOfMembersAreClosedToOthersEvenWhileUsersAreOff() {
+        assertInstanceOf(
+                Verdict.Rejected.class,
+                beforeRequest(authorizer(AccessPolicy.ACCESS_MEMBER, new Metadata())));
+    }
+
+    @Test
+    void aNonMemberLearnsNoUsersHomeByNamingThatUser() {
+        node.enable();
+        node.change(new AccountChange.SetHome("tenant", node.addKeyspaceWithGroup("home")));
+        var forwarded = new Credential.Forwarded(node.privileges("tenant").user().caller());
+        port = Port.PEERS;
+        List<Optional<String>> homes = new ArrayList<>();
+
+        for (RemoteEnd from : List.of(RemoteEnd.plain(AFAR), LOOPBACK)) {
+            remote = from;
+            authorizerWith(AccessPolicy.ACCESS_KEYS, forwarded)
+                    .selector()
+                    .select(
+                            Optional.empty(),
+                            Assertions::fail,
+                            found -> homes.add(found.map(SelectedKeyspace::name)));
+            node.runLoop();
+        }
+
+        assertEquals(List.of(Optional.empty(), Optional.of("home")), homes);
+    }
+
+    @Test
+    void aUserSetsItsPasswordWithATokenButNotWithACertificate() {
+        node.enable();
+        var _ = node.addUser("app", Grant.of(Right.READ));
+        Predicate<Credential> maySet =
+                credential ->
+                        authorizerWith(AccessPolicy.ACCESS_ROOT_OR_SELF, credential)
+                                        .authorize(
+                                                Optional.of(
+                                                        SetPasswordRequest.getDefaultInstance()),
+                                                (_, _) -> true)
+                                instanceof Verdict.Allowed;
+
+        assertTrue(maySet.test(tokenOf("app", 1)));
+        assertTrue(maySet.test(new Credential.Forwarded(node.privileges("app").user().caller())));
+        assertFalse(maySet.test(new Credential.Certificate(Optional.of("app"), List.of("ab"))));
+    }
+
+    @Test
+    void theAuditLogGetsTheNameInACertificateOnlyWhereNoOtherCredentialCounts() {
+        remote = certified(Optional.empty(), Optional.of("ann"));
+        Function<AccessPolicy, Optional<String>> name =
+                policy -> authorizer(policy, new Metadata()).userName();
+        assertEquals(Optional.of("ann"), name.apply(AccessPolicy.ACCESS_KEYS));
+        assertEquals(Optional.empty(), name.apply(AccessPolicy.ACCESS_OPEN));
+
+        node.enable();
+
+        assertEquals(Optional.empty(), name.apply(AccessPolicy.ACCESS_KEYS));
+        assertEquals(Optional.of("ann"), name.apply(AccessPolicy.ACCESS_FIRST_USER));
+    }
+
+    @Test
+    void aForwardedCallHasTheAddressOfItsClientOrElseOfItsMember() {
+        port = Port.PEERS;
+        List<String> addresses = new ArrayList<>();
+
+        for (String client : List.of("192.0.2.7", "")) {
+            var forwarded = new Metadata();
+            new CallerHeader(Caller.ANONYMOUS, client).addTo(forwarded);
+            addresses.add(authorizer(AccessPolicy.ACCESS_OPEN, forwarded).permit().address());
+        }
+
+        assertEquals(List.of("192.0.2.7", "192.0.2.1"), addresses);
     }
 }

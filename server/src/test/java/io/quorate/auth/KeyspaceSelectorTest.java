@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Right;
+import io.quorate.core.command.Command;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,5 +61,34 @@ final class KeyspaceSelectorTest {
         node.change(new AccountChange.SetHome("tenant", node.addKeyspaceWithGroup("home")));
         assertEquals("home", select("tenant", Optional.empty()));
         assertEquals("none", select("root", Optional.empty()));
+    }
+
+    @Test
+    void aTenantWhoseHomeIsDeletedDoesNotFallBackToTheDefaultKeyspace() {
+        int home = node.addKeyspaceWithGroup("home");
+        node.change(new AccountChange.SetHome("tenant", home));
+
+        node.applyAsRoot(new Command.DeleteKeyspace(home));
+
+        assertEquals("NOT_FOUND", select("tenant", Optional.empty()));
+        node.replica.confirmsReads = false;
+        assertEquals("UNAVAILABLE", select("tenant", Optional.empty()));
+    }
+
+    @Test
+    void aMemberThatLagsLearnsOfANewTenantBeforeItSelectsNoKeyspace() {
+        int home = node.addKeyspaceWithGroup("home");
+        node.change(new AccountChange.SetHome("other", home));
+        List<Optional<Integer>> selected = new ArrayList<>();
+        new KeyspaceSelector(node.access, new Credential.Certificate(Optional.of("new"), List.of()))
+                .select(
+                        Optional.empty(),
+                        Assertions::fail,
+                        found -> selected.add(found.map(SelectedKeyspace::id)));
+
+        node.change(new AccountChange.SetHome("new", home));
+        node.runLoop();
+
+        assertEquals(List.of(Optional.of(home)), selected);
     }
 }

@@ -1,9 +1,12 @@
 package io.quorate.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Grant;
 import io.quorate.core.access.Right;
 import io.quorate.wire.AuthorizationHeader;
@@ -58,5 +61,17 @@ final class PageAuthorizerTest {
         assertEquals("PERMISSION_DENIED", outcome(pages.requireObserver(app)));
         assertEquals("observer", outcome(pages.requireObserver(observer)));
         assertEquals("/metrics", app.toString());
+    }
+
+    /** The HTTP server authorizes no page while it is told that users are off. */
+    @Test
+    void eachTickTellsOtherThreadsWhetherUsersAreOn() {
+        node.access.tick();
+        assertTrue(node.access.areUsersOn());
+
+        node.change(new AccountChange.Disable());
+        node.access.tick();
+
+        assertFalse(node.access.areUsersOn());
     }
 }

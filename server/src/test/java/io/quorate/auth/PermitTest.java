@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.quorate.call.FailureCallback;
+import io.quorate.call.KeyspaceErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountChange;
@@ -22,7 +23,15 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.table.InitialState;
+import io.quorate.core.store.MemoryStore;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PutRequest;
 
@@ -35,6 +44,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -137,6 +147,9 @@ final class PermitTest {
                                 .build();
         assertEquals(Access.ALLOWED, app.authorize(put.apply("a")));
         assertEquals(Access.DENIED, app.authorize(put.apply("b")));
+        var mayBeARetry = put.apply("b").toBuilder();
+        mayBeARetry.getPutBuilder().getContextBuilder().setClientId(7);
+        assertEquals(Access.ALLOWED, app.authorize(mayBeARetry.build()));
     }
 
     @Test
@@ -166,5 +179,77 @@ final class PermitTest {
 
         node.access.add(new GroupId(2), node.state);
         assertEquals(List.of("second"), rights.laggingKeyspaces(version, _ -> true));
+    }
+
+    @Test
+    void aLeaseWithTooManyKeysToCheckNeedsTheRightToWriteEverywhere() {
+        node.change(new AccountChange.GrantRole("anonymous", "unrestricted"));
+        node.apply(new Command.GrantLease(7, Duration.ofHours(1).toNanos()));
+        Permit app = permitOf("app", grant(Right.WRITE, Keyspaces.DEFAULT, "a", "b"));
+        Consumer<String> attach =
+                key ->
+                        node.apply(
+                                new Command.Put(
+                                        Keyspaces.DEFAULT,
+                                        bytes(key),
+                                        Bytes.EMPTY,
+                                        7,
+                                        Previous.LEFT_OUT));
+        for (int i = 0; i < 1_000; i++) attach.accept("a" + i);
+        assertEquals(Access.ALLOWED, app.revoking(node.state, 7));
+
+        attach.accept("another");
+        attach.accept("key of somebody else");
+
+        assertEquals(Access.DENIED, app.revoking(node.state, 7));
+        assertEquals(
+                Access.ALLOWED, permitOf("all", Grant.of(Right.WRITE)).revoking(node.state, 7));
+    }
+
+    @Test
+    void aReadNamesItsKeysSoThatItWaitsForATransactionThatHoldsThem() {
+        ReadGuard guard = Permit.NODE.reading(keyspace -> new Keys.One(keyspace, bytes("a")));
+
+        assertEquals(Optional.of(KeySpan.ofKey(5, bytes("a"))), guard.keys(5));
+        assertEquals(Access.ALLOWED, guard.authorize(node.state, 5));
+    }
+
+    @Test
+    void aKeyspaceThatIsHalfLoadedIsNotRead() {
+        int keyspace = node.addKeyspaceWithGroup("restored");
+        KeyspaceLocation listed = node.state.directory().locations().getFirst();
+        Route loading =
+                new Route.InGroup(EngineKind.RAFT, Members.NONE)
+                        .withLoad(Optional.of(new Route.InitialLoad("backup", 0)));
+        var store = new MemoryStore();
+        assertTrue(
+                InitialState.writeIfAbsent(
+                        store,
+                        new KeyspaceLocation(listed.group(), listed.keyspace(), loading),
+                        0));
+        List<Status> refusals = new ArrayList<>();
+        var caller =
+                FailureCallback.of(
+                        why -> Assertions.fail(why.toString()),
+                        why -> refusals.add(why.getStatus()));
+
+        assertFalse(
+                permitOf("root")
+                        .locking(bytes("a"))
+                        .admits(new KeyValueMachine(store), keyspace, caller));
+
+        assertEquals(
+                List.of(KeyspaceErrors.loading().getStatus().getDescription()),
+                refusals.stream().map(Status::getDescription).toList());
+    }
+
+    @Test
+    void noCommandNamesAUserWhileUsersAreOff() {
+        Permit root = permitOf("root");
+        var command = new Command.KeepAliveLease(1);
+
+        node.change(new AccountChange.Disable());
+
+        assertEquals(command, root.bind(command));
     }
 }

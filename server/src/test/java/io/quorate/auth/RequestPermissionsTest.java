@@ -12,10 +12,15 @@ import com.google.protobuf.TextFormat;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.api.MethodSpecs;
+import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Grant;
+import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.Fence;
 import io.quorate.v1.GetRequest;
@@ -211,9 +216,40 @@ final class RequestPermissionsTest {
         assertTrue(app.isLeftToTheLog(txn.build()));
         txn.addParts(MultiTxnPart.newBuilder().setKeyspace("other"));
         var fenced = put.clone();
+        fenced.getContextBuilder().setFence(Fence.getDefaultInstance());
+        assertTrue(app.isLeftToTheLog(fenced.build()));
         fenced.getContextBuilder().setFence(Fence.newBuilder().setKeyspace("other"));
         put.getContextBuilder().setKeyspace("other");
         for (Message hidden : List.of(txn.build(), fenced.build(), put.build()))
             assertFalse(app.isLeftToTheLog(hidden), hidden::toString);
+    }
+
+    @Test
+    void theRightToBackUpReadsNoConsensusGroupWhereverItIsPlaced()
+            throws TextFormat.ParseException {
+        var placed =
+                Route.InGroup.placedOn(EngineKind.RAFT, 1, List.of(new NodeId("n1")), List.of());
+        Directory directory =
+                Directory.EMPTY.with(node.state.keyspaces().named("other").orElseThrow(), placed);
+        var known = new KnownRights(() -> directory);
+        known.add(new GroupId(3), node.state);
+        Privileges saver = user("saver", Grant.of(Right.BACKUP)).user();
+
+        for (GroupId group : List.of(directory.locations().getFirst().group(), new GroupId(3)))
+            assertFalse(
+                    may(
+                            new RequestPermissions(saver, known, group),
+                            "Kv/Get",
+                            "context { quorum { for_backup: true } }"));
+    }
+
+    @Test
+    void aTransactionAcrossGroupsIsLeftToTheLogOnlyIfItMayBeTheRetryOfAUser() {
+        var txn = MultiTxnRequest.newBuilder();
+        assertFalse(app.isLeftToTheLog(txn.build()));
+
+        txn.getContextBuilder().setClientId(7);
+        assertFalse(permissions("app", new GroupId(2)).isLeftToTheLog(txn.build()));
+        assertFalse(permissions("anonymous", GroupId.FIRST).isLeftToTheLog(txn.build()));
     }
 }

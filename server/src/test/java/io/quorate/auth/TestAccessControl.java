@@ -29,11 +29,14 @@ import io.quorate.wire.AuthorizationHeader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * The access control of one node, over the real state of group 1. The test's thread is the event
@@ -44,7 +47,7 @@ public final class TestAccessControl implements AutoCloseable {
     public final FakeReplica replica = new FakeReplica();
     public final AccessControl access;
 
-    private final Deque<Runnable> loop = new ArrayDeque<>();
+    private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
     final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
 
     /** The wall clock by which credentials expire. */
@@ -75,6 +78,37 @@ public final class TestAccessControl implements AutoCloseable {
 
     public void runLoop() {
         while (!loop.isEmpty()) loop.remove().run();
+    }
+
+    /** Runs the loop until a request has its result, which may come from a worker thread. */
+    <T> T await(Consumer<Consumer<T>> request) throws InterruptedException {
+        List<T> results = new ArrayList<>();
+        request.accept(results::add);
+        while (results.isEmpty()) runNextTask();
+        return results.getFirst();
+    }
+
+    /** Waits for a task, such as the result of a worker thread, and runs it. */
+    void runNextTask() throws InterruptedException {
+        loop.take().run();
+    }
+
+    /** Opens a stream that never expires. Returns how often it is authorized again. */
+    AtomicInteger openStream() {
+        var checks = new AtomicInteger();
+        access.opened(
+                new AccessControl.OpenStream() {
+                    @Override
+                    public boolean hasExpired() {
+                        return false;
+                    }
+
+                    @Override
+                    public void reauthorize() {
+                        checks.incrementAndGet();
+                    }
+                });
+        return checks;
     }
 
     /** Makes these nodes the cluster's members. */
