@@ -1,7 +1,9 @@
 package io.quorate.auth.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.tls.Await;
 
@@ -13,7 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 @Timeout(120)
 final class AuditFileTest {
@@ -105,5 +109,44 @@ final class AuditFileTest {
         assertEquals(
                 "cannot open the audit log " + directory + ": Is a directory",
                 assertThrows(IOException.class, () -> AuditFile.open(directory)).getMessage());
+    }
+
+    /** The file's lock keeps its writer waiting, as a slow disk would. */
+    @Test
+    void aLogIsNotWritableWhileItsWriterStallsOrItsQueueIsOverHalfFull() throws IOException {
+        var nanos = new AtomicLong();
+        int lineBytes = line("a").json().length() + 1;
+        try (var audit = new AuditFile(directory.resolve("audit"), 2 * lineBytes, nanos::get)) {
+            synchronized (audit) {
+                nanos.set(Duration.ofHours(1).toNanos());
+                assertTrue(audit.isWritable(), "an idle log does not stall");
+                audit.add(line("a"));
+                assertTrue(audit.isWritable());
+                long queuedNanos = nanos.getAndAdd(Duration.ofSeconds(6).toNanos());
+                assertFalse(audit.isWritable());
+
+                nanos.set(queuedNanos);
+                audit.add(line("b"));
+                assertFalse(audit.isWritable());
+            }
+        }
+    }
+
+    @Test
+    void aGapIsReportedInItsPlaceAndLinesBeyondOneBatchAreAllWritten() throws Exception {
+        Path file = directory.resolve("audit");
+        String large = "x".repeat(100_000);
+        try (var audit = AuditFile.open(file)) {
+            audit.lose(1);
+            Await.until("the gap is reported", () -> read(file).equals(List.of("{\"lost\":1}")));
+
+            synchronized (audit) {
+                audit.lose(2);
+                for (int i = 0; i < 3; i++) audit.add(line(large));
+            }
+
+            Await.until("all lines are written", () -> read(file).size() == 5);
+            assertEquals("{\"lost\":2}", read(file).get(1));
+        }
     }
 }

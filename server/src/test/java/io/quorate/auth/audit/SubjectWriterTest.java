@@ -8,18 +8,25 @@ import com.google.protobuf.Message;
 
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.Compare;
+import io.quorate.v1.DumpKeysRequest;
+import io.quorate.v1.DumpLeasesRequest;
 import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.Fence;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.LoadRequest;
+import io.quorate.v1.LockRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResetRootRequest;
+import io.quorate.v1.RevokeLeaseRequest;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UnlockRequest;
 
 import org.junit.jupiter.api.Test;
 
@@ -96,5 +103,23 @@ final class SubjectWriterTest {
             String fields = SubjectWriter.subjectOf(request.build());
             assertTrue(fields.length() < 33 << 10 && fields.endsWith(",\"truncated\":true"));
         }
+    }
+
+    @Test
+    void aLockOrALoadNamesItsKeyspaceAndALeaseItsExactId() {
+        var inShop = RequestContext.newBuilder().setKeyspace("shop");
+        assertSubject(
+                "'keyspace':'shop','key':'jobs'",
+                LockRequest.newBuilder().setContext(inShop).setName(bytes("jobs")));
+        assertSubject(
+                "'keyspace':'shop','key':'jobs/7'",
+                UnlockRequest.newBuilder()
+                        .setFence(Fence.newBuilder().setKeyspace("shop").setKey(bytes("jobs/7"))));
+        assertSubject("'keyspace':'shop'", LoadRequest.newBuilder().setContext(inShop));
+        assertSubject("'keyspace':'shop'", DumpKeysRequest.newBuilder().setContext(inShop));
+        assertSubject("'keyspace':'shop'", DumpLeasesRequest.newBuilder().setContext(inShop));
+        assertSubject(
+                "'request':{'lease':'18446744073709551615'}",
+                RevokeLeaseRequest.newBuilder().setLease(-1));
     }
 }

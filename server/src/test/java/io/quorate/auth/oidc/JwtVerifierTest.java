@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
@@ -31,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Which tokens give which roles, with keys that come from a provider by HTTP. */
 final class JwtVerifierTest {
@@ -68,6 +72,23 @@ final class JwtVerifierTest {
                 .verify(token, keys);
     }
 
+    /** What a token of an admin is to a node with this user claim and so many roles for admins. */
+    private static Verdict verify(String token, String userClaim, int roles) {
+        List<RoleRule> rules =
+                IntStream.range(0, roles)
+                        .mapToObj(i -> new RoleRule("r" + i, "groups", "admins"))
+                        .toList();
+        var settings =
+                new OidcSettings(
+                        URI.create(provider.issuer()),
+                        "quorate",
+                        userClaim,
+                        rules,
+                        Optional.empty(),
+                        Optional.empty());
+        return new JwtVerifier(settings, InstantSource.system()).verify(token, keys);
+    }
+
     private static JWTClaimsSet.Builder admin() {
         return provider.claims("ada", "staff", "admins");
     }
@@ -92,6 +113,9 @@ final class JwtVerifierTest {
                         admin().subject("system:a")
                                 .claim("kubernetes.io", Map.of("namespace", "shop"))));
         assertRefused("0 roles", provider.claims("a-system:", "admins2", "Admins"));
+        assertRefused(
+                "0 roles",
+                provider.claims("ada").claim("kubernetes.io", Map.of("namespace", "other")));
     }
 
     @Test
@@ -152,6 +176,7 @@ final class JwtVerifierTest {
         assertRefused("no expiry", admin().expirationTime(null));
         assertRefused("not valid before", admin().notBeforeTime(TestProvider.in(1_800)));
         assertRefused("claim sub", admin().subject(null));
+        assertRefused("claim sub", admin().subject(""));
         assertRefused("claim sub", admin().subject("x".repeat(256)));
         assertRefused("not verified", admin().claim("email_verified", false));
     }
@@ -174,6 +199,52 @@ final class JwtVerifierTest {
         assertEquals(
                 new Verdict.UnknownKey(),
                 verify(TestProvider.sign(admin(), TestProvider.newKey())));
+    }
+
+    @Test
+    void aKeyOnAnotherCurveVouchesForNoToken() throws Exception {
+        ECKey unfit =
+                new ECKeyGenerator(Curve.P_384)
+                        .keyID(provider.key().getKeyID())
+                        .generate()
+                        .toPublicJWK();
+        var verifier = new JwtVerifier(settings(provider.issuer()), InstantSource.system());
+
+        Verdict verdict =
+                verifier.verify(
+                        provider.sign(admin()),
+                        new ProviderKeys(Map.of("unfit", unfit), List.of()));
+
+        assertInstanceOf(Verdict.Forged.class, verdict);
+    }
+
+    /** UTF-8 turns half a surrogate pair into '?', so two such names would be one user. */
+    @Test
+    void aNameThatUtf8CannotHoldIsRefused() throws Exception {
+        String claims = admin().subject("HALF").build().toString().replace("HALF", "ada\\ud800");
+        var header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(provider.key().getKeyID());
+        var token = new JWSObject(header.build(), new Payload(claims));
+        token.sign(new ECDSASigner(provider.key()));
+
+        assertInstanceOf(Verdict.Refused.class, verify(token.serialize()));
+    }
+
+    @Test
+    void anUnverifiedEmailNamesNoUserAndHarmsNoOtherName() throws Exception {
+        String token =
+                provider.sign(
+                        admin().claim("email", "ceo@example.com").claim("email_verified", false));
+
+        assertInstanceOf(Verdict.Refused.class, verify(token, "email", 1));
+        assertInstanceOf(Verdict.Valid.class, verify(token, "sub", 1));
+    }
+
+    @Test
+    void aTokenGivesNoMoreRolesThanALogEntryHasRoomFor() throws Exception {
+        String token = provider.sign(admin());
+
+        assertInstanceOf(Verdict.Valid.class, verify(token, "sub", 16));
+        assertInstanceOf(Verdict.Refused.class, verify(token, "sub", 17));
     }
 
     @Test
