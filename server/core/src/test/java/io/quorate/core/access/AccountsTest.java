@@ -3,14 +3,18 @@ package io.quorate.core.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.store.RowWriter;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -78,5 +82,18 @@ final class AccountsTest {
         assertTrue(ann.hasPassword());
         assertFalse(ann.withPassword("").hasPassword());
         assertFalse(ann.withPassword(User.NO_PASSWORD).hasPassword());
+    }
+
+    /** Homes end the row: their count, and then a user's number and a keyspace for each. */
+    @ParameterizedTest
+    @ValueSource(strings = {"00", "016302", "01020200"})
+    void aRowWithNoHomesAHomeOfNobodyOrTrailingBytesIsRefused(String homes) {
+        Bytes row =
+                new RowWriter(256)
+                        .raw(AccountCodec.encode(accounts))
+                        .raw(Bytes.wrap(HexFormat.of().parseHex(homes)))
+                        .done();
+
+        assertThrows(InvariantViolation.class, () -> AccountCodec.decode(row));
     }
 }
