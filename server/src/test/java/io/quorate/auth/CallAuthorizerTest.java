@@ -469,6 +469,23 @@ final class CallAuthorizerTest {
     }
 
     @Test
+    void theCallOfATenantAtTheClientPortGoesToItsHome() {
+        node.enable();
+        Metadata tenant = node.addUser("tenant");
+        node.change(new AccountChange.SetHome("tenant", node.addKeyspaceWithGroup("home")));
+        List<String> homes = new ArrayList<>();
+
+        authorizer(AccessPolicy.ACCESS_KEYS, tenant)
+                .selector()
+                .select(
+                        Optional.empty(),
+                        Assertions::fail,
+                        found -> homes.add(found.orElseThrow().name()));
+
+        assertEquals(List.of("home"), homes);
+    }
+
+    @Test
     void aNonMemberLearnsNoUsersHomeByNamingThatUser() {
         node.enable();
         node.change(new AccountChange.SetHome("tenant", node.addKeyspaceWithGroup("home")));

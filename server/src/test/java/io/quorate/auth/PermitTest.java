@@ -24,6 +24,7 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
@@ -251,5 +252,12 @@ final class PermitTest {
         node.change(new AccountChange.Disable());
 
         assertEquals(command, root.bind(command));
+    }
+
+    @Test
+    void withoutARootUserANodesOwnCommandGetsNoMoreRightsThanTheCaller() {
+        var permit = new Permit(new KnownRights(() -> Directory.EMPTY), GroupId.FIRST, "");
+
+        assertEquals(Optional.of(Caller.ANONYMOUS), permit.asRoot().caller());
     }
 }
