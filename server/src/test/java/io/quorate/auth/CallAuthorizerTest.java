@@ -164,7 +164,8 @@ final class CallAuthorizerTest {
     void anOpenStreamIsAuthorizedAgainAfterEachChangeOfRights() {
         node.enable();
         node.access.tick();
-        AtomicInteger checks = node.openStream();
+        var checks = new AtomicInteger();
+        node.openStream(checks::incrementAndGet);
         node.access.tick();
         assertEquals(0, checks.get());
 
@@ -237,18 +238,7 @@ final class CallAuthorizerTest {
         CallAuthorizer watch = authorizer(AccessPolicy.ACCESS_KEYS, forwarded);
         List<Class<?>> verdicts = new ArrayList<>();
         node.access.tick();
-        node.access.opened(
-                new AccessControl.OpenStream() {
-                    @Override
-                    public boolean hasExpired() {
-                        return false;
-                    }
-
-                    @Override
-                    public void reauthorize() {
-                        verdicts.add(watch.checkCredential().getClass());
-                    }
-                });
+        node.openStream(() -> verdicts.add(watch.checkCredential().getClass()));
 
         node.setMembers("n1", "n2", "n3");
         node.access.tick();

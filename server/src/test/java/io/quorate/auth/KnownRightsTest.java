@@ -10,7 +10,7 @@ import io.quorate.core.access.Right;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,17 +23,12 @@ final class KnownRightsTest {
 
     private static final GroupId SECOND = new GroupId(2);
 
-    private final TestAccessControl node = new TestAccessControl();
+    @AutoClose private final TestAccessControl node = new TestAccessControl();
     private final KnownRights rights = node.access.rights();
 
     @BeforeEach
     void enable() {
         node.enable();
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
     }
 
     @Test

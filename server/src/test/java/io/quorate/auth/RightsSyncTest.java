@@ -112,7 +112,8 @@ final class RightsSyncTest {
         try (var node = new TestAccessControl(Optional.of(Duration.ZERO))) {
             node.access.follow(new Follower(Optional.of(new NodeId("n1")), 0));
             assertFalse(isStaleAfterATick(node));
-            AtomicInteger checks = node.openStream();
+            var checks = new AtomicInteger();
+            node.openStream(checks::incrementAndGet);
 
             node.access.follow(new Follower(Optional.empty(), 0));
 

@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -93,9 +92,8 @@ public final class TestAccessControl implements AutoCloseable {
         loop.take().run();
     }
 
-    /** Opens a stream that never expires. Returns how often it is authorized again. */
-    AtomicInteger openStream() {
-        var checks = new AtomicInteger();
+    /** Opens a stream that never expires. It runs {@code check} to be authorized again. */
+    void openStream(Runnable check) {
         access.opened(
                 new AccessControl.OpenStream() {
                     @Override
@@ -105,10 +103,9 @@ public final class TestAccessControl implements AutoCloseable {
 
                     @Override
                     public void reauthorize() {
-                        checks.incrementAndGet();
+                        check.run();
                     }
                 });
-        return checks;
     }
 
     /** Makes these nodes the cluster's members. */
