@@ -7,6 +7,7 @@ import io.quorate.api.MethodSpecs;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.ElectionGrpc;
+import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.LockGrpc;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Classifies the methods of etcd's API: which are read-only, which are forwarded, which are open to
@@ -152,6 +154,18 @@ public final class EtcdMethods {
     static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method) {
         MethodSpec<?> forwarded = FORWARDED.get(method.getFullMethodName());
         return forwarded == null ? MethodSpecs.of(method) : (MethodSpec<Q>) forwarded;
+    }
+
+    /** Like {@link #spec(MethodDescriptor)}, but a transaction without writes counts as a read. */
+    static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method, Q request) {
+        return request instanceof Etcd.TxnRequest txn && onlyReads(txn)
+                ? spec(method).with(MethodSpec.Trait.READ_ONLY)
+                : spec(method);
+    }
+
+    private static boolean onlyReads(Etcd.TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .allMatch(Etcd.RequestOp::hasRequestRange);
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.call.EtcdError;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
@@ -254,10 +255,11 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /**
      * Whether this stream's watches stay open while there is no leader. As in etcd, they do unless
-     * the client set the require-leader header.
+     * the client set the require-leader header. But a forwarded stream never waits: this replica
+     * may be cut off, while the member that the client has called reaches the group's leader.
      */
     boolean waitsForLeader() {
-        return !needsLeader && node.group().mayGetLeader();
+        return !needsLeader && call.client().port() == Port.CLIENTS && node.group().mayGetLeader();
     }
 
     EtcdError unauthenticated() {

@@ -112,7 +112,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         result = new CompletableFuture<>();
         attempt = call.newInnerCall(method, this::inContext, this);
         timer = timeoutMillis().map(this::startTimer);
-        MethodSpec<Q> spec = EtcdMethods.spec(method);
+        MethodSpec<Q> spec = EtcdMethods.spec(method, request);
         call.start(attempt, isLocal ? spec.asLocalRead() : spec, request);
         return result;
     }

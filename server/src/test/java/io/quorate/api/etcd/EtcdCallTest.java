@@ -14,6 +14,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.api.MethodSpec;
 import io.quorate.api.TestDispatcher;
 import io.quorate.api.group.ServiceFixture;
 import io.quorate.auth.AccessControl.Port;
@@ -29,6 +30,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
+import io.quorate.etcd.KVGrpc;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.FakeCall;
 import io.quorate.transport.Responses;
@@ -469,6 +471,40 @@ final class EtcdCallTest {
         assertTrue(stopped.isDone());
         UnlockRequest leave = LEAVE.toBuilder().setModRevision(6).build();
         assertEquals(List.of(leave, leave), unlocked);
+    }
+
+    @Test
+    void onlyAWatchThatWasNotForwardedWaitsForALeader() {
+        var member =
+                new EtcdCaller(
+                        Port.PEERS,
+                        TestDispatcher.LOOPBACK,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false);
+        var partial = new PartialRevisions(_ -> {}, 1_600);
+        assertEquals(
+                List.of(true, false),
+                Stream.of(call, new EtcdCall(call.node(), member, Context.ROOT))
+                        .map(its ->
+                                new EtcdWatchStream(its, new FakeCall<>(), new Metadata(), partial))
+                        .map(EtcdWatchStream::waitsForLeader)
+                        .toList());
+    }
+
+    @Test
+    void aTransactionIsForwardedAsAReadUnlessItWrites() {
+        var txn = Etcd.TxnRequest.newBuilder();
+        txn.addSuccessBuilder().getRequestRangeBuilder().setKey(LIST);
+        assertTrue(isRead(txn.build()));
+        txn.addFailureBuilder().getRequestPutBuilder().setKey(LIST);
+        assertFalse(isRead(txn.build()));
+    }
+
+    private static boolean isRead(Etcd.TxnRequest txn) {
+        return EtcdMethods.spec(KVGrpc.getTxnMethod(), txn).is(MethodSpec.Trait.READ_ONLY);
     }
 
     @Test
