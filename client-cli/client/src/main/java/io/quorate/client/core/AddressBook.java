@@ -61,7 +61,8 @@ final class AddressBook {
                     "1 to " + Routing.ADDRESSES_MAX + " endpoints, not " + addresses.size());
         }
         for (String address : addresses) endpointOf(address);
-        configured = endpoints.size();
+        // Even a full list must leave room for the address of a leader that it does not name.
+        configured = Math.min(endpoints.size(), Routing.ADDRESSES_MAX - 1);
     }
 
     void useTokens() {
@@ -72,7 +73,7 @@ final class AddressBook {
         return usesTokens;
     }
 
-    /** Finds or adds the endpoint of an address. Empty if the address is "" or there is no room. */
+    /** Finds or adds the endpoint of an address. Empty if the address is "". */
     Optional<Endpoint> endpointOf(String address) {
         Optional<Endpoint> known = mention(address);
         if (known.isPresent() || address.isEmpty()) return known;

@@ -161,7 +161,7 @@ public final class Routing {
 
     /**
      * The endpoint of an address. A new address is added to the table of endpoints. Returns empty
-     * if the table is full and holds only configured endpoints.
+     * if the address is empty.
      */
     public Optional<Endpoint> endpointOf(String address) {
         return book.endpointOf(address);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 final class RoutingTest {
 
@@ -95,6 +96,14 @@ final class RoutingTest {
         }
         assertEquals(List.of("a:1", hinted.address()), round(CallKind.WRITE).subList(0, 2));
         assertEquals(Routing.ADDRESSES_MAX, round(CallKind.WRITE).size());
+    }
+
+    @Test
+    void aClientWithTheMostEndpointsStillLearnsTheAddressOfANewLeader() {
+        List<String> given =
+                IntStream.range(0, Routing.ADDRESSES_MAX).mapToObj(i -> "old:" + i).toList();
+        var full = new Routing(given, new SplittableRandom(3));
+        assertEquals("new:1", full.endpointOf("new:1").orElseThrow().address());
     }
 
     @Test
