@@ -82,7 +82,14 @@ final class Operator {
     void remove() {
         OperatedMember removed = drawVictim();
         drain(removed);
-        cluster.change("member remove " + removed.id + " --wait");
+        Runnable removal = () -> cluster.change("member remove " + removed.id + " --wait");
+        if (OperatedMember.isThisBuild()) {
+            try (var client = new ForwardedClient(removed)) {
+                client.assertWatchEndsAt(removal);
+            }
+        } else {
+            removal.run();
+        }
         retire(removed);
     }
 
@@ -101,8 +108,8 @@ final class Operator {
      * backup goes to a destination that another cluster has used.
      */
     void moveReplicas() {
-        List<String> holders = cluster.placedGroups(KeyspaceKind.PLACED).getFirst().replicas();
-        String free = draw(cluster.ids().stream().filter(id -> !holders.contains(id)).toList());
+        List<String> holders = placedReplicas();
+        String free = drawOtherThan(holders);
         String move = "group move --wait " + KeyspaceKind.PLACED.keyspace() + " ";
         assertRefused(
                 move + holders.getFirst() + " " + holders.getLast(), "UNFIT_CHANGE", "already");
@@ -371,6 +378,32 @@ final class Operator {
         victim.condition = MemberCondition.SOUND;
     }
 
+    /**
+     * The machine of the placed group's leader freezes, and then reboots. Meanwhile a member
+     * without a replica serves that group's clients.
+     */
+    void loseHost() {
+        OperatedMember victim = cluster.member(leader(KeyspaceKind.PLACED));
+        try (var client = new ForwardedClient(cluster.member(drawOtherThan(placedReplicas())))) {
+            client.assertLockQueueOutlasts(() -> {
+                victim.process().pause();
+                client.awaitRead();
+                victim.kill();
+                load.excuseCallsUnderWay();
+                victim.start();
+                victim.process().awaitReady();
+            });
+        }
+    }
+
+    private List<String> placedReplicas() {
+        return cluster.placedGroups(KeyspaceKind.PLACED).getFirst().replicas();
+    }
+
+    private String drawOtherThan(List<String> ids) {
+        return draw(cluster.ids().stream().filter(id -> !ids.contains(id)).toList());
+    }
+
     /** The member comes back on an empty disk, as under systemd, and is then replaced. */
     void loseDisk() {
         OperatedMember victim = drawVictim();
@@ -456,7 +489,7 @@ final class Operator {
 
     /** An election under the small write quorum needs all voters but one. */
     private void assertNoOtherCanStop(OperatedMember victim) {
-        String other = draw(othersThan(victim));
+        String other = drawOtherThan(List.of(victim.id));
         Eventually.holds(() -> {
             ProgramResult ended = cluster.kvctl("member can-stop " + other).expect(1);
             assertTrue(

@@ -21,6 +21,7 @@ enum Procedure {
     RESTORE(Operator::backUpAndRestore, Reason.WRONG_CLUSTER),
     RECREATE(Operator::recreateKeyspace, Reason.KEYSPACE_NOT_FOUND),
     KILL(Operator::kill),
+    LOST_HOST(Operator::loseHost),
     LOST_DISK(Operator::loseDisk),
     FULL_DISK(Operator::fillDisk, Reason.NO_SPACE),
     HUNG_DISK(Operator::hangDisk),
@@ -49,7 +50,7 @@ enum Procedure {
 
     /** Releases before 0.5.0 cannot do these. */
     private static final List<Procedure> OF_THIS_BUILD =
-            List.of(FLIPPED_BIT, LOST_GROUP, ADD_TO_FULL);
+            List.of(LOST_HOST, FLIPPED_BIT, LOST_GROUP, ADD_TO_FULL);
 
     private static final List<Procedure> OF_SECURITY =
             List.of(ROTATE_CA, CHANGE_RIGHTS, UNAUTHENTICATED);
