@@ -63,7 +63,16 @@ class BenchIT {
     @Test
     void bothStoresTakeTheLoadsOfKubernetesAndRegistries() {
         Path temporary = Distribution.freshDirectory("bench-workloads");
-        List<String> loads = List.of("update", "watched-update", "lease", "mix", "range");
+        List<String> loads =
+                List.of(
+                        "update",
+                        "watched-update",
+                        "lease",
+                        "mix",
+                        "range",
+                        "kube-create",
+                        "kube-update",
+                        "kube-list");
         String words = "compare etcd-api etcd --warmup=1 --rounds=1 --seconds=1 --keys=200";
 
         String output = BenchScript.run(temporary, words + " --loads=" + String.join(",", loads));

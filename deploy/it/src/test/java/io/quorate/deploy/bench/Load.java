@@ -24,13 +24,17 @@ record Load(String kind, OptionalInt valueBytes) {
     private static final List<String> PAGED = List.of("page", "list");
     private static final List<String> WORKLOADS =
             List.of("update", "watched-update", "lease", "mix", "range");
+    private static final List<String> OF_KUBERNETES =
+            List.of("kube-create", "kube-update", "kube-list");
 
     static Load parse(String text) {
         if (text.matches("put:[1-9][0-9]{0,5}"))
             return new Load(
                     "put", OptionalInt.of(Integer.parseInt(text.substring("put:".length()))));
         List<String> kinds =
-                Stream.of(OF_ALL_STORES, PAGED, WORKLOADS).flatMap(List::stream).toList();
+                Stream.of(OF_ALL_STORES, PAGED, WORKLOADS, OF_KUBERNETES)
+                        .flatMap(List::stream)
+                        .toList();
         if (kinds.contains(text)) return new Load(text, OptionalInt.empty());
         throw new IllegalArgumentException("the loads are " + kinds + " and put:BYTES");
     }
@@ -40,13 +44,17 @@ record Load(String kind, OptionalInt valueBytes) {
         return kind.startsWith("put");
     }
 
-    /** Whether it is one of the {@link EtcdWorkloads}. */
+    /** Whether it is one of the {@link EtcdWorkloads} or {@link KubernetesWorkloads}. */
     boolean isWorkload() {
-        return WORKLOADS.contains(kind);
+        return WORKLOADS.contains(kind) || isOfKubernetes();
+    }
+
+    boolean isOfKubernetes() {
+        return OF_KUBERNETES.contains(kind);
     }
 
     boolean writes() {
-        return isPut() || (isWorkload() && !kind.equals("range"));
+        return isPut() || (isWorkload() && !kind.equals("range") && !kind.equals("kube-list"));
     }
 
     /** The puts that must have written this load's keys just before. */
@@ -61,7 +69,8 @@ record Load(String kind, OptionalInt valueBytes) {
         return switch (kind) {
             case "put-1", "page", "list" -> OptionalInt.of(1);
             case "watched-update" -> OptionalInt.of(8);
-            case "range" -> OptionalInt.of(16);
+            case "kube-list" -> OptionalInt.of(4);
+            case "range", "kube-create", "kube-update" -> OptionalInt.of(16);
             case "update", "lease", "mix" -> OptionalInt.of(64);
             default -> OptionalInt.empty();
         };

@@ -38,7 +38,8 @@ record Participant(String name, Store store, Side side) {
         }
     }
 
-    static Participant start(Choice choice, Path directory, int members, int keys, int valueBytes)
+    static Participant start(
+            Choice choice, Path directory, int members, int keys, int valueBytes, List<Load> loads)
             throws IOException {
         Store store = choice.store;
         Cluster cluster =
@@ -49,6 +50,8 @@ record Participant(String name, Store store, Side side) {
                 };
         String words =
                 "turn-client %s %s %d %d".formatted(store, cluster.endpoints(), keys, valueBytes);
+        if (loads.stream().anyMatch(load -> load.isOfKubernetes() && load.isServedBy(store)))
+            words += " --kubernetes=" + directory;
         Program client =
                 store.isRival()
                         ? Program.bench(Rivals.java(directory), words)

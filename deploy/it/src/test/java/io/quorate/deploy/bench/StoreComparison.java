@@ -5,12 +5,14 @@ import static java.util.stream.Collectors.joining;
 import com.google.common.collect.Lists;
 
 import io.quorate.deploy.bench.Side.Usage;
+import io.quorate.deploy.service.ControlPlane;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,8 +64,13 @@ import java.util.stream.IntStream;
                   lease           grant a lease, put a key with it, revoke it; 64 clients
                   mix             half puts and half gets of 1 KiB; 64 clients
                   range           100 keys of 1 KiB; 16 clients
-                A turn lasts until each watch has all its events. If only these five are named,
-                and the first is an update or lease, it runs on the new clusters in place of put.
+                And with these three. Each store gets a kube-apiserver without its cache, from the
+                directory K8S_BIN. "client" does not count the API server's time:
+                  kube-create  ConfigMaps of 1 KiB; 16 clients
+                  kube-update  500 such ConfigMaps in turn; 16 clients
+                  kube-list    those 500 ConfigMaps; 4 clients
+                A turn lasts until each watch has all its events. If only these eight are named,
+                the first runs on the new clusters in place of put, unless it is mix or range.
 
                 "writes" is how often a node writes a value's size for each put. It counts what
                 the machine's disks take during the store's turns.
@@ -125,9 +132,13 @@ final class StoreComparison extends Scenario {
                     stores.stream().anyMatch(one -> load.isServedBy(one.store())),
                     "only etcd and etcd-api serve " + load);
         }
+        if (loads.stream().anyMatch(Load::isOfKubernetes))
+            check(
+                    Files.isExecutable(ControlPlane.path("kube-apiserver")),
+                    "no kube-apiserver in K8S_BIN; run: .ci/install && . .ci/environment");
         for (Participant.Choice choice : stores) {
             System.err.println("starting " + choice.name());
-            all.add(Participant.start(choice, directory(), members, keys, valueBytes));
+            all.add(Participant.start(choice, directory(), members, keys, valueBytes, loads));
         }
         all.forEach(one -> one.side().signal("STOP"));
         Load first = firstLoad();

@@ -18,16 +18,19 @@ import io.quorate.client.RequestOptions;
 import io.quorate.client.Transport;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +56,9 @@ final class TurnClient implements Callable<Integer> {
 
     @Parameters(index = "3")
     int valueBytes;
+
+    @Option(names = "--kubernetes", description = "Starts an API server, with its files here.")
+    Optional<Path> apiServerDirectory = Optional.empty();
 
     private final SplittableRandom random = new SplittableRandom(1);
 
@@ -124,7 +130,7 @@ final class TurnClient implements Callable<Integer> {
         };
     }
 
-    private Function<Load, Target> ofEtcdClient() {
+    private Function<Load, Target> ofEtcdClient() throws IOException, InterruptedException {
         var etcd = new EtcdTarget(endpoints);
         etcd.followLeader();
         if (store == Store.ETCD)
@@ -134,6 +140,10 @@ final class TurnClient implements Callable<Integer> {
                         else etcd.shrinkReadBuffer();
                     };
         var workloads = new EtcdWorkloads(etcd);
+        Optional<KubernetesWorkloads> kubernetes =
+                apiServerDirectory.isPresent()
+                        ? Optional.of(new KubernetesWorkloads(endpoints, apiServerDirectory.get()))
+                        : Optional.empty();
         return load ->
                 switch (load.kind()) {
                     case "get" -> etcd.gets(false);
@@ -145,6 +155,9 @@ final class TurnClient implements Callable<Integer> {
                     case "lease" -> workloads.leases(valueBytes);
                     case "mix" -> workloads.mix();
                     case "range" -> workloads.ranges(load.keys(keys));
+                    case "kube-create" -> kubernetes.orElseThrow().creates();
+                    case "kube-update" -> kubernetes.orElseThrow().updates();
+                    case "kube-list" -> kubernetes.orElseThrow().lists();
                     default -> etcd.puts(load.valueBytes().orElse(valueBytes));
                 };
     }

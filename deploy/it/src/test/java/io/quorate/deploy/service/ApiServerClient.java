@@ -3,22 +3,13 @@ package io.quorate.deploy.service;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Calls Kubernetes' API server over one connection, so that polling takes little processor time
@@ -32,24 +23,10 @@ final class ApiServerClient implements AutoCloseable {
     private final String token;
     private final HttpClient http;
 
-    /** The server must have written the file with its certificates. */
-    ApiServerClient(String server, String token, Path certificates) throws IOException {
+    ApiServerClient(String server, String token, SSLContext tls) {
         this.server = server;
         this.token = token;
-        try (InputStream file = Files.newInputStream(certificates)) {
-            var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509").generateCertificates(file))
-                trusted.setCertificateEntry("certificate-" + trusted.size(), each);
-            var trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(trusted);
-            var tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
-            http = HttpClient.newBuilder().sslContext(tls).build();
-        } catch (GeneralSecurityException unreadable) {
-            throw new IOException(unreadable);
-        }
+        http = HttpClient.newBuilder().sslContext(tls).build();
     }
 
     JsonNode get(String path) {

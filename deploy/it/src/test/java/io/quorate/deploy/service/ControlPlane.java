@@ -7,8 +7,13 @@ import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.Orphans;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,11 +22,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
 /**
  * Kubernetes' own API server on loopback, with the controllers of StatefulSets, Jobs and
  * PodDisruptionBudgets. It has no kubelet, so no container runs.
  */
-final class ControlPlane implements AutoCloseable {
+public final class ControlPlane implements AutoCloseable {
 
     @SuppressWarnings("InlineFormatString")
     private static final String KUBECONFIG =
@@ -41,7 +49,7 @@ final class ControlPlane implements AutoCloseable {
 
     private Optional<Path> storeCertificate = Optional.empty();
 
-    ControlPlane(Path directory) {
+    public ControlPlane(Path directory) {
         this.directory = directory;
         kubeconfig = directory.resolve("kubeconfig");
         variables.putAll(Map.of("KUBECONFIG", kubeconfig.toString(), "HOME", directory.toString()));
@@ -57,7 +65,7 @@ final class ControlPlane implements AutoCloseable {
     }
 
     /** Without its cache, the API server hands each list and watch on to the store. */
-    void startApiServer(String store, boolean hasCache) throws IOException {
+    public void startApiServer(String store, boolean hasCache) throws IOException {
         int port = FreePorts.take();
         String server = "https://127.0.0.1:" + port;
         String token = UUID.randomUUID().toString();
@@ -150,18 +158,48 @@ final class ControlPlane implements AutoCloseable {
 
     /** The API server must be ready. */
     ApiServerClient newClient() throws IOException {
-        return new ApiServerClient(
-                variables.get("SERVER"),
-                variables.get("TOKEN"),
-                Path.of(variables.get("CURL_CA_BUNDLE")));
+        return new ApiServerClient(server(), token(), tls());
+    }
+
+    /** The API server's URL. */
+    public String server() {
+        return variables.get("SERVER");
+    }
+
+    /** The bearer token of an administrator. */
+    public String token() {
+        return variables.get("TOKEN");
+    }
+
+    /** Trusts the API server. Throws until that has written the file with its certificates. */
+    public SSLContext tls() throws IOException {
+        try (InputStream file = Files.newInputStream(Path.of(variables.get("CURL_CA_BUNDLE")))) {
+            var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (Certificate each :
+                    CertificateFactory.getInstance("X.509").generateCertificates(file))
+                trusted.setCertificateEntry("certificate-" + trusted.size(), each);
+            var trust = TrustManagerFactory.getInstance("PKIX");
+            trust.init(trusted);
+            var tls = SSLContext.getInstance("TLS");
+            tls.init(null, trust.getTrustManagers(), null);
+            return tls;
+        } catch (GeneralSecurityException unreadable) {
+            throw new IOException(unreadable);
+        }
     }
 
     Path kubeconfig() {
         return kubeconfig;
     }
 
+    /** Where a program of Kubernetes is expected. */
+    public static Path path(String name) {
+        return Path.of(System.getenv().getOrDefault("K8S_BIN", "/usr/local/bin"), name);
+    }
+
     static Path program(String name) {
-        Path path = Path.of(System.getenv().getOrDefault("K8S_BIN", "/usr/local/bin"), name);
+        Path path = path(name);
         RequiredTools.require(Files.isExecutable(path), name + " in K8S_BIN (.ci/run installs it)");
         return path;
     }
