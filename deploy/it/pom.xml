@@ -210,6 +210,7 @@
             <exclude>**/CurvesIT.java</exclude>
             <exclude>**/BenchIT.java</exclude>
             <exclude>**/DoctorAtScaleIT.java</exclude>
+            <exclude>**/LargeClusterIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <!-- The longest classes are in the packages upgrade and service. If they begin last, the other

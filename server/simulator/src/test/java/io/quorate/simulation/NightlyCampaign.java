@@ -33,7 +33,9 @@ final class NightlyCampaign {
                 first += SEEDS_PER_TURN) {
             for (Scenario scenario : Scenario.values()) {
                 CoverageCounts met = counts.computeIfAbsent(scenario, _ -> new CoverageCounts());
-                failures.addAll(CampaignRunner.run(scenario, first, SEEDS_PER_TURN, met));
+                // One run of the largest cluster takes longer than a turn of any other scenario.
+                int seeds = scenario == Scenario.LARGEST ? 1 : SEEDS_PER_TURN;
+                failures.addAll(CampaignRunner.run(scenario, first, seeds, met));
             }
         }
         counts.forEach((scenario, met) ->

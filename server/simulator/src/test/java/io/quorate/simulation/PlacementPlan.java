@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
 import io.quorate.simulation.fault.FaultKind;
 import io.quorate.simulation.world.Randomness;
 
@@ -47,6 +48,10 @@ public record PlacementPlan(
     PlacementPlan withNodes(int count) {
         return new PlacementPlan(
                 count, 3, zones, nodesPerHost, copiesMin, repairAfterNanos, endsWithRecovery);
+    }
+
+    PlacementPlan withMostNodes() {
+        return withNodes(Members.MEMBERS_MAX);
     }
 
     PlacementPlan withRecovery() {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 
 /**
  * The plan of one run, derived from its seed.
@@ -64,6 +65,9 @@ public record RunPlan(
     /** The first such seed that loses all replicas of one group, at a bad moment. */
     public static final long LOST_GROUP_SEEDS_FROM = 8 * TXN_SEEDS_FROM;
 
+    /** The first seed with placed groups on as many members as a cluster may have. */
+    public static final long LARGEST_SEEDS_FROM = 9 * TXN_SEEDS_FROM;
+
     private static final int OPERATIONS_MIN = 500;
 
     /** A transaction across groups takes many entries, and a hit in a cache none. */
@@ -77,6 +81,8 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
+        if (seed >= LARGEST_SEEDS_FROM)
+            return withPlacedGroups(engine, randomness, PlacementPlan::withMostNodes);
         if (seed >= RECOVERY_SEEDS_FROM) return withRecovery(engine, randomness);
         if (seed >= PLACED_STANDBY_SEEDS_FROM) return withPlacedGroupsInSites(engine, randomness);
         if (seed >= PLACED_SEEDS_FROM) return withPlacedGroups(engine, randomness);
@@ -160,10 +166,15 @@ public record RunPlan(
     }
 
     private static RunPlan withPlacedGroups(EngineKind engine, Randomness randomness) {
+        return withPlacedGroups(engine, randomness, UnaryOperator.identity());
+    }
+
+    private static RunPlan withPlacedGroups(
+            EngineKind engine, Randomness randomness, UnaryOperator<PlacementPlan> resize) {
         SplittableRandom random = randomness.of("placement");
         SwarmConfig drawn =
                 SwarmConfig.draw(randomness.of("swarm"), random.nextInt(3, 7), TXN_OPERATIONS_MIN);
-        PlacementPlan placement = PlacementPlan.draw(random, drawn);
+        PlacementPlan placement = resize.apply(PlacementPlan.draw(random, drawn));
         OptionalInt backup =
                 random.nextInt(SEEDS_PER_RESTORE) == 0
                         ? OptionalInt.of(random.nextInt(drawn.operationsMin()))

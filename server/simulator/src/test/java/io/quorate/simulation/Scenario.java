@@ -23,7 +23,8 @@ enum Scenario {
     PLACEMENT(RunPlan.PLACED_SEEDS_FROM, 10_000, Situation::ofPlacement),
     PLACEMENT_IN_SITES(RunPlan.PLACED_STANDBY_SEEDS_FROM, 10_000, Situation::ofPlacementInSites),
     RECOVERIES(RunPlan.RECOVERY_SEEDS_FROM, 10_000, Situation::ofRecoveries),
-    LOST_GROUPS(RunPlan.LOST_GROUP_SEEDS_FROM, 10_000, Situation::ofLostGroups);
+    LOST_GROUPS(RunPlan.LOST_GROUP_SEEDS_FROM, 10_000, Situation::ofLostGroups),
+    LARGEST(RunPlan.LARGEST_SEEDS_FROM, 100, () -> Set.of(Situation.MOVE_FINISHED));
 
     private final long base;
 

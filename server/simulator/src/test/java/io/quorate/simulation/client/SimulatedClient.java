@@ -39,7 +39,9 @@ public final class SimulatedClient {
         for (int i = addresses.size(); i > 1; i--) {
             addresses.add(addresses.remove(random.nextInt(i)));
         }
-        routing = new Routing(addresses, random.split());
+        // With its former members, the largest cluster has more nodes than a client can be told of.
+        int told = Math.min(addresses.size(), Routing.ADDRESSES_MAX);
+        routing = new Routing(addresses.subList(0, told), random.split());
         for (SimulatedHost host : all) links.add(new ClientLink(host, world, random.split()));
         for (ClientLink link : links)
             linksByAddress.put(WireFailures.address(link.host().id()), link);
