@@ -70,7 +70,8 @@ public final class Router {
         /**
          * On another node, which has a replica of the keyspace. etcd's responses and watches need
          * direct access to a replica's revision and history. Only a wait for a lock or an election
-         * is translated on this node all the same, so that it outlives a replica.
+         * is translated on this node all the same, so that it outlives a replica. That needs a
+         * connection to the group's leader.
          */
         REPLICA,
         /**

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <ol>
  *   <li>A call joins by writing the entry, and removes it only if nobody has written it since.
- *   <li>A call never removes an entry that it has found at the head of the queue.
+ *   <li>A call that joins with an entry which is first in the queue already never removes it.
  *   <li>If another call has written the entry last, this call writes it again before it reports the
  *       lock as held.
  * </ol>
