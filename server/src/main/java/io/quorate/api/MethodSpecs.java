@@ -32,7 +32,6 @@ import io.quorate.v1.RolesGrpc;
 import io.quorate.v1.StandbyGrpc;
 import io.quorate.v1.TransactionsGrpc;
 import io.quorate.v1.Txn;
-import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UsersGrpc;
 import io.quorate.v1.WatchGrpc;
@@ -281,15 +280,10 @@ public final class MethodSpecs {
     }
 
     private static boolean hasLease(Txn txn) {
-        return hasLease(txn.getSuccessList()) || hasLease(txn.getFailureList());
-    }
-
-    private static boolean hasLease(List<TxnOperation> operations) {
-        for (TxnOperation operation : operations) {
-            if (operation.getPut().getLease() != 0) return true;
-            if (operation.hasTxn() && hasLease(operation.getTxn())) return true;
-        }
-        return false;
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .anyMatch(operation ->
+                        operation.getPut().getLease() != 0
+                                || (operation.hasTxn() && hasLease(operation.getTxn())));
     }
 
     private static Target targetOfMultiTxn(MultiTxnRequest txn) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * One attempt at an etcd transaction. Quorate's transactions cannot read at a past revision, so
@@ -28,7 +29,7 @@ final class EtcdTxn {
     private final EtcdCall call;
     private final EtcdRanges ranges;
     private final Etcd.RequestOp request;
-    private final IdentityHashMap<TxnStep, TxnStep> resolved = new IdentityHashMap<>(0);
+    private final IdentityHashMap<TxnStep, TxnStep> resolved = new IdentityHashMap<>();
     private final List<Etcd.Compare> unchanged = new ArrayList<>();
     private long readBytes;
 
@@ -52,14 +53,8 @@ final class EtcdTxn {
      * member's local state, without a leader.
      */
     private static boolean needsNoLeader(Etcd.TxnRequest txn) {
-        return areSerializable(txn.getSuccessList()) && areSerializable(txn.getFailureList());
-    }
-
-    private static boolean areSerializable(List<Etcd.RequestOp> operations) {
-        for (Etcd.RequestOp operation : operations) {
-            if (!operation.getRequestRange().getSerializable()) return false;
-        }
-        return true;
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .allMatch(operation -> operation.getRequestRange().getSerializable());
     }
 
     /**
@@ -77,29 +72,24 @@ final class EtcdTxn {
     private CompletableFuture<Etcd.TxnResponse> attempt(long startNanos) {
         TxnStep.Branch steps = TxnParser.parse(request);
         CompletableFuture<Void> read = completedFuture(null);
-        for (TxnStep step : steps.all()) read = read.thenCompose(_ -> resolve(step));
-        return read.thenCompose(
-                _ -> commit(resolved.isEmpty() ? steps : steps.map(this::replace), startNanos));
+        for (TxnStep step : steps.all().toList())
+            read =
+                    read.thenCompose(_ -> resolve(step))
+                            .thenAccept(txnStep -> resolved.put(step, txnStep));
+        return read.thenCompose(_ -> commit(steps.map(this::replace), startNanos));
     }
 
     private TxnStep replace(TxnStep step) {
         return step instanceof TxnStep.Branch branch
                 ? branch.map(this::replace)
-                : resolved.getOrDefault(step, step);
+                : resolved.get(step);
     }
 
     private List<TxnStep> replace(List<TxnStep> steps) {
         return steps.stream().map(this::replace).toList();
     }
 
-    private CompletableFuture<Void> resolve(TxnStep step) {
-        return replacement(step)
-                .thenAccept(other -> {
-                    if (other != step) resolved.put(step, other);
-                });
-    }
-
-    private CompletableFuture<TxnStep> replacement(TxnStep step) {
+    private CompletableFuture<TxnStep> resolve(TxnStep step) {
         return switch (step) {
             case TxnStep.Put put
                     when put.request().getIgnoreValue() || put.request().getIgnoreLease() ->

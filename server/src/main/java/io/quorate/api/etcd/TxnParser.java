@@ -17,8 +17,7 @@ final class TxnParser {
 
     static TxnStep.Branch parse(Etcd.RequestOp txn) {
         TxnStep.Branch root = new TxnParser().branch(txn, Limits.TXN_LIST_MAX);
-        for (TxnStep step : root.all()) {
-            if (!(step instanceof TxnStep.Branch branch)) continue;
+        for (TxnStep.Branch branch : root.branches().toList()) {
             refuseDuplicates(branch.success());
             refuseDuplicates(branch.failure());
         }
@@ -41,14 +40,8 @@ final class TxnParser {
         return new TxnStep.Branch(
                 origin,
                 txn.getCompareList(),
-                steps(txn.getSuccessList(), listMax - longest),
-                steps(txn.getFailureList(), listMax - longest));
-    }
-
-    private List<TxnStep> steps(List<Etcd.RequestOp> operations, int listMax) {
-        List<TxnStep> steps = new ArrayList<>(operations.size());
-        for (Etcd.RequestOp operation : operations) steps.add(step(operation, listMax));
-        return steps;
+                txn.getSuccessList().stream().map(op -> step(op, listMax - longest)).toList(),
+                txn.getFailureList().stream().map(op -> step(op, listMax - longest)).toList());
     }
 
     static EtcdKeys keys(Etcd.Compare compare) {
@@ -85,11 +78,10 @@ final class TxnParser {
      * nested transaction may write the same key, because only one of them runs.
      */
     private static void refuseDuplicates(List<TxnStep> steps) {
-        if (steps.size() < 2) return;
         List<TxnStep> earlier = new ArrayList<>();
         for (TxnStep step : steps) {
             List<TxnStep> writes =
-                    step.all().stream().filter(txnStep -> txnStep.written().isPresent()).toList();
+                    step.all().filter(txnStep -> txnStep.written().isPresent()).toList();
             for (TxnStep write : writes) {
                 EtcdKeys keys = write.written().orElseThrow();
                 for (TxnStep other : earlier) {

@@ -12,14 +12,12 @@ import io.quorate.v1.TxnDelete;
 import io.quorate.v1.TxnDeleteResult;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnOperationResult;
-import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnPutResult;
 import io.quorate.v1.TxnRead;
 import io.quorate.v1.TxnReadResult;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.TxnResult;
 
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -38,9 +36,9 @@ import java.util.stream.Stream;
 final class TxnPlan {
 
     private final TxnStep.Branch root;
-    private final IdentityHashMap<Etcd.RequestOp, Boolean> decisions = new IdentityHashMap<>(2);
+    private final IdentityHashMap<Etcd.RequestOp, Boolean> decisions = new IdentityHashMap<>();
     private final IdentityHashMap<Etcd.RequestOp, Etcd.ResponseOp> results =
-            new IdentityHashMap<>(2);
+            new IdentityHashMap<>();
 
     /**
      * How many more steps may be duplicated. When a nested transaction's condition is moved to the
@@ -60,25 +58,19 @@ final class TxnPlan {
     }
 
     private List<TxnStep> hoist(List<TxnStep> steps) {
-        boolean isNested = false;
-        for (int i = 0; i < steps.size(); i++) {
+        for (int i = 0; i < steps.size() && steps.size() > 1; i++) {
             if (!(steps.get(i) instanceof TxnStep.Branch branch)) continue;
-            isNested = true;
             List<TxnStep> before = steps.subList(0, i);
             List<TxnStep> after = steps.subList(i + 1, steps.size());
-            if (steps.size() == 1 || !mustPrecede(branch, before)) continue;
-            copiesLeft -= withNested(before).count() + withNested(after).count();
+            if (!mustPrecede(branch, before)) continue;
+            copiesLeft -=
+                    Stream.concat(before.stream(), after.stream()).flatMap(TxnStep::all).count();
             if (copiesLeft < 0) throw EtcdError.TOO_MANY_OPERATIONS.exception();
             return List.of(branch.map(own -> hoist(concat(before, own, after))));
         }
-        if (!isNested) return steps;
         return steps.stream()
                 .map(step -> step instanceof TxnStep.Branch branch ? branch.map(this::hoist) : step)
                 .toList();
-    }
-
-    private static Stream<TxnStep> withNested(List<TxnStep> steps) {
-        return steps.stream().flatMap(step -> step.all().stream());
     }
 
     private static List<TxnStep> concat(
@@ -88,14 +80,15 @@ final class TxnPlan {
 
     private static boolean mustPrecede(TxnStep.Branch branch, List<TxnStep> before) {
         List<EtcdKeys> written =
-                withNested(before).flatMap(step -> step.written().stream()).toList();
+                before.stream()
+                        .flatMap(TxnStep::all)
+                        .flatMap(step -> step.written().stream())
+                        .toList();
         Stream<EtcdKeys> compared =
-                branch.all().stream()
-                        .filter(TxnStep.Branch.class::isInstance)
-                        .map(TxnStep.Branch.class::cast)
+                branch.branches()
                         .flatMap(nested -> nested.compares().stream())
                         .map(TxnParser::keys);
-        return branch.all().stream().anyMatch(TxnStep.Failing.class::isInstance)
+        return branch.all().anyMatch(TxnStep.Failing.class::isInstance)
                 || compared.anyMatch(keys -> written.stream().anyMatch(keys::overlaps));
     }
 
@@ -106,7 +99,7 @@ final class TxnPlan {
     private static Txn txn(TxnStep.Branch branch, int depth) {
         if (depth > Limits.TXN_DEPTH_MAX) throw EtcdError.TOO_MANY_OPERATIONS.exception();
         var txn = Txn.newBuilder();
-        for (Etcd.Compare compare : branch.compares()) compare(compare).ifPresent(txn::addCompares);
+        branch.compares().forEach(compare -> compare(compare).ifPresent(txn::addCompares));
         return txn.addAllSuccess(operations(branch.success(), depth))
                 .addAllFailure(operations(branch.failure(), depth))
                 .build();
@@ -114,46 +107,45 @@ final class TxnPlan {
 
     private static List<TxnOperation> operations(List<TxnStep> steps, int depth) {
         if (failure(steps).isPresent()) return List.of();
-        List<TxnOperation> operations = new ArrayList<>(steps.size());
-        for (TxnStep step : steps) translate(step, depth, operations);
-        return operations;
+        return steps.stream()
+                .flatMap(step -> operations(step, depth).stream())
+                .map(TxnOperation.Builder::build)
+                .toList();
     }
 
     private static Optional<StatusRuntimeException> failure(List<TxnStep> steps) {
-        for (TxnStep step : steps) {
-            if (step instanceof TxnStep.Failing failing) return Optional.of(failing.why());
-        }
-        return Optional.empty();
+        return steps.stream()
+                .filter(TxnStep.Failing.class::isInstance)
+                .map(step -> ((TxnStep.Failing) step).why())
+                .findFirst();
     }
 
-    /** Adds the operations that carry out a step to {@code operations}. */
-    private static void translate(TxnStep step, int depth, List<TxnOperation> operations) {
+    private static List<TxnOperation.Builder> operations(TxnStep step, int depth) {
         var operation = TxnOperation.newBuilder();
-        switch (step) {
-            case TxnStep.Put(var _, Etcd.PutRequest request) -> {
-                var put =
-                        TxnPut.newBuilder()
-                                .setKey(request.getKey())
-                                .setValue(request.getValue())
-                                .setLease(request.getLease())
-                                .setReturnPrevious(request.getPrevKv());
-                operations.add(operation.setPut(put).build());
+        return switch (step) {
+            case TxnStep.Put(var _, Etcd.PutRequest put) -> {
+                operation
+                        .getPutBuilder()
+                        .setKey(put.getKey())
+                        .setValue(put.getValue())
+                        .setLease(put.getLease())
+                        .setReturnPrevious(put.getPrevKv());
+                yield List.of(operation);
             }
             case TxnStep.Delete(Etcd.RequestOp origin, EtcdKeys keys) -> {
                 var delete = TxnDelete.newBuilder();
                 if (keys.isOne()) delete.setKey(keys.start());
                 else delete.setRange(keys.range());
                 delete.setReturnPrevious(origin.getRequestDeleteRange().getPrevKv());
-                operations.add(operation.setDelete(delete).build());
+                yield List.of(operation.setDelete(delete));
             }
-            case TxnStep.Read(var _, RangeQuery query) -> {
-                for (TxnRead.Builder read : reads(query))
-                    operations.add(operation.setRead(read).build());
-            }
-            case TxnStep.Branch branch ->
-                    operations.add(operation.setTxn(txn(branch, depth + 1)).build());
-            case TxnStep.Known _, TxnStep.Failing _ -> {}
-        }
+            case TxnStep.Read(var _, RangeQuery query) ->
+                    reads(query).stream()
+                            .map(read -> TxnOperation.newBuilder().setRead(read))
+                            .toList();
+            case TxnStep.Branch branch -> List.of(operation.setTxn(txn(branch, depth + 1)));
+            case TxnStep.Known _, TxnStep.Failing _ -> List.of();
+        };
     }
 
     /**

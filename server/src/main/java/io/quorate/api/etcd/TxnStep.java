@@ -3,10 +3,10 @@ package io.quorate.api.etcd;
 import io.grpc.StatusRuntimeException;
 import io.quorate.etcd.Etcd;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A step of an etcd transaction. {@code origin} is the client's operation that it came from. */
 sealed interface TxnStep {
@@ -33,20 +33,18 @@ sealed interface TxnStep {
         Branch map(UnaryOperator<List<TxnStep>> change) {
             return new Branch(origin, compares, change.apply(success), change.apply(failure));
         }
+
+        /** This branch, and all that are nested in it. */
+        Stream<Branch> branches() {
+            return all().filter(Branch.class::isInstance).map(Branch.class::cast);
+        }
     }
 
     /** This step, and all in its branches. */
-    default List<TxnStep> all() {
-        List<TxnStep> all = new ArrayList<>();
-        addAllTo(all);
-        return all;
-    }
-
-    private void addAllTo(List<TxnStep> all) {
-        all.add(this);
-        if (!(this instanceof Branch branch)) return;
-        for (TxnStep step : branch.success()) step.addAllTo(all);
-        for (TxnStep step : branch.failure()) step.addAllTo(all);
+    default Stream<TxnStep> all() {
+        if (!(this instanceof Branch branch)) return Stream.of(this);
+        var inner = Stream.concat(branch.success().stream(), branch.failure().stream());
+        return Stream.concat(Stream.of(this), inner.flatMap(TxnStep::all));
     }
 
     /** The keys that this step itself changes. */
