@@ -36,11 +36,6 @@ final class KubernetesWorkloads {
     /** The namespace of the objects that are created. */
     private static final String CREATED = "namespaces/kube-public/configmaps";
 
-    private static final String CONFIG_MAP =
-            """
-            {"metadata": {"name": "m%d"}, "data": {"version": "%d", "text": "%s"}}\
-            """;
-
     private interface Request {
         void send() throws IOException;
     }
@@ -100,7 +95,10 @@ final class KubernetesWorkloads {
     }
 
     private String configMap(long object, long version) {
-        return CONFIG_MAP.formatted(object, version, text);
+        return """
+        {"metadata": {"name": "m%d"}, "data": {"version": "%d", "text": "%s"}}
+        """
+                .formatted(object, version, text);
     }
 
     /** Returns the size of the response in bytes. Throws unless the request has succeeded. */
