@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -209,8 +210,13 @@ final class BlobFilesTest {
             write(batch -> batch.put(VALUES, key, key));
             store.flush();
         }
-        store.compactNow();
-        assertTrue(files(".sst").size() < ManualCompactor.SMALL_FILES_MAX);
+        // RocksDB's own compactions may still be moving these files, or holding merged ones.
+        long deadlineNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (files(".sst").size() >= ManualCompactor.SMALL_FILES_MAX) {
+            assertTrue(System.nanoTime() - deadlineNanos < 0, "the files are not merged");
+            store.compactNow();
+            LockSupport.parkNanos(10_000_000);
+        }
         assertEquals(Optional.of(key(0)), get(0));
     }
 
