@@ -57,20 +57,27 @@ final class LogQueue {
         return dropped;
     }
 
-    /** Waits until all lines are written. Returns false if that takes longer than the timeout. */
+    /**
+     * Waits until all lines are written. Returns false if that takes longer than the timeout. An
+     * interrupt does not end the wait, because the thread that halts the process may have failed by
+     * one, and its last lines say why.
+     */
     synchronized boolean flush(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        try {
-            while (isWriting || !lines.isEmpty()) {
-                long left = deadline - System.nanoTime();
-                if (left <= 0) return false;
-                TimeUnit.NANOSECONDS.timedWait(this, left);
+        boolean wasInterrupted = false;
+        while (!isFlushed() && deadline - System.nanoTime() > 0) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            } catch (InterruptedException _) {
+                wasInterrupted = true;
             }
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
+        if (wasInterrupted) Thread.currentThread().interrupt();
+        return isFlushed();
+    }
+
+    private boolean isFlushed() {
+        return !isWriting && lines.isEmpty();
     }
 
     private void run() {

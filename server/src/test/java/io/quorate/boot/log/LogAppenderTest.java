@@ -77,6 +77,22 @@ class LogAppenderTest {
         assertTrue(pipe.size() < LogAppender.QUEUE_BYTES_MAX + 1_000);
     }
 
+    @Test
+    void anInterruptedThreadStillWaitsForItsLastLine() {
+        log(BOOT, Level.ERROR, "halted");
+        writes.join();
+        Thread halting = Thread.currentThread();
+        Thread.startVirtualThread(() -> {
+            while (halting.getState() != Thread.State.TIMED_WAITING) Thread.yield();
+            reads.complete(null);
+        });
+
+        halting.interrupt();
+        assertTrue(appender.queue().flush(Duration.ofSeconds(30)));
+        assertTrue(Thread.interrupted());
+        assertTrue(pipe.toString(UTF_8).endsWith("halted\n"));
+    }
+
     /** etcd-io/etcd#12779. */
     @Test
     void eachKindOfLineThatOutsidersCanCauseHasARateOfItsOwn() {
