@@ -3,6 +3,7 @@ package io.quorate.deploy.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.bench.Target;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.deploy.service.ControlPlane;
 
 import java.io.IOException;
@@ -28,7 +29,6 @@ final class KubernetesWorkloads {
     private static final int OBJECTS = 500;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration POLL_PAUSE = Duration.ofMillis(200);
 
     /** The namespace of the objects that are updated and listed. */
     private static final String KEPT = "namespaces/default/configmaps";
@@ -49,28 +49,24 @@ final class KubernetesWorkloads {
     private final SSLSocketFactory sockets;
 
     /** Starts the API server, which ends with this JVM, and creates the objects that are kept. */
-    KubernetesWorkloads(List<String> endpoints, Path directory)
-            throws IOException, InterruptedException {
+    KubernetesWorkloads(List<String> endpoints, Path directory) throws IOException {
         // By default the JDK keeps only five idle connections, and would shake hands again.
         System.setProperty("http.maxConnections", "256");
         plane = new ControlPlane(directory);
         plane.startApiServer(String.join(",", endpoints), false);
-        sockets = awaitNamespaces();
+        Polling.await("the API server has its namespaces", this::hasNamespaces);
+        sockets = plane.tls().getSocketFactory();
         for (int i = 0; i < OBJECTS; i++) send(sockets, "POST", KEPT, configMap(i, 0));
     }
 
-    private SSLSocketFactory awaitNamespaces() throws IOException, InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                SSLSocketFactory trusting = plane.tls().getSocketFactory();
-                for (String name : List.of("default", "kube-public"))
-                    send(trusting, "GET", "namespaces/" + name, "");
-                return trusting;
-            } catch (IOException notYet) {
-                if (System.nanoTime() - end > 0) throw notYet;
-                Thread.sleep(POLL_PAUSE);
-            }
+    private boolean hasNamespaces() {
+        try {
+            SSLSocketFactory trusting = plane.tls().getSocketFactory();
+            for (String name : List.of("default", "kube-public"))
+                send(trusting, "GET", "namespaces/" + name, "");
+            return true;
+        } catch (IOException notYet) {
+            return false;
         }
     }
 

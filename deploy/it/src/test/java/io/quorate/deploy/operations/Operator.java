@@ -401,7 +401,7 @@ final class Operator {
     }
 
     private String drawOtherThan(List<String> ids) {
-        return draw(cluster.ids().stream().filter(id -> !ids.contains(id)).toList());
+        return draw(othersThan(ids));
     }
 
     /** The member comes back on an empty disk, as under systemd, and is then replaced. */
@@ -502,13 +502,13 @@ final class Operator {
         });
     }
 
-    private List<String> othersThan(OperatedMember victim) {
-        return cluster.ids().stream().filter(id -> !id.equals(victim.id)).toList();
+    private List<String> othersThan(List<String> ids) {
+        return cluster.ids().stream().filter(id -> !ids.contains(id)).toList();
     }
 
     /** What needs a member that does no work is refused, for that reason. */
     private void assertRefusalsWithout(OperatedMember victim) {
-        List<String> others = othersThan(victim);
+        List<String> others = othersThan(List.of(victim.id));
         String allButOne = String.join(" ", others.subList(1, others.size()));
         assertRefused("member remove " + allButOne, "WOULD_LOSE_QUORUM", "");
         for (KeyspaceKind ring : KeyspaceKind.operatedRings()) {
