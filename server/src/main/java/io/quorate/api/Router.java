@@ -54,7 +54,7 @@ import java.util.function.Supplier;
  *
  * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
  * routed in the two steps above. Outside the default keyspace, {@link #routeEtcd} first says on
- * which node that translation runs. {@code EtcdMethods} says which methods need a replica.
+ * which node that translation runs.
  *
  * <p>A quorum keyspace has no leader, so every node takes its calls. Its protocol then passes each
  * write to a replica ({@code core.dynamo.WriteForwarder}).
@@ -63,16 +63,23 @@ import java.util.function.Supplier;
  */
 public final class Router {
 
+    /** What the translation of a method of etcd's API needs. {@code EtcdMethods} has the list. */
+    public enum EtcdNeed {
+        /** Nothing of the keyspace's group, as for the list of members or a sign-in. */
+        NOTHING,
+        /** A replica's revision and history, as for the methods of keys, watches and leases. */
+        REPLICA,
+        /** Only the group's leader, as for a wait for a lock or an election. */
+        LEADER
+    }
+
     /** Where a call of etcd's API is translated into calls of Quorate's API. */
     public enum EtcdRoute {
         /** On this node, which has a replica of the call's keyspace. */
         LOCAL,
-        /**
-         * On another node, which has a replica of the keyspace. etcd's responses and watches need
-         * direct access to a replica's revision and history. Only a wait for a lock or an election
-         * is translated on this node all the same, so that it outlives a replica. That needs a
-         * connection to the group's leader.
-         */
+        /** On this node, although it has no replica of the keyspace. */
+        LOCAL_WITHOUT_REPLICA,
+        /** On another node, which has a replica. The whole call is forwarded there. */
         REPLICA,
         /**
          * On this node, but later: the node has not opened its replica of the keyspace's group yet.
@@ -314,9 +321,11 @@ public final class Router {
     }
 
     /**
-     * Decides where a call of etcd's API runs. Throws a gRPC error if its keyspace cannot serve it.
+     * Decides where a call of etcd's API runs. A node with a replica of the keyspace runs every
+     * call itself, and another node goes by what the call needs. Throws a gRPC error if the
+     * keyspace cannot serve the call.
      */
-    public EtcdRoute routeEtcd(SelectedKeyspace keyspace) {
+    public EtcdRoute routeEtcd(SelectedKeyspace keyspace, EtcdNeed need) {
         GroupId id = keyspace.group();
         if (id.isFirst()) return EtcdRoute.LOCAL;
         if (keyspace.isQuorum())
@@ -330,9 +339,20 @@ public final class Router {
                     "etcd's API", "use Quorate's own API, or a keyspace without partitions");
         requireNotLost(id);
         if (groups.containsKey(id) && groups.get(id).takesCalls()) return EtcdRoute.LOCAL;
-        return directory.get().replicasOf(id).isPresent()
-                ? EtcdRoute.REPLICA
-                : EtcdRoute.LOCAL_LATER;
+        if (directory.get().replicasOf(id).isEmpty()) return EtcdRoute.LOCAL_LATER;
+        return switch (need) {
+            case NOTHING -> EtcdRoute.LOCAL_WITHOUT_REPLICA;
+            case REPLICA -> EtcdRoute.REPLICA;
+            // A wait stays on this node, so that it outlives a replica that stops. But if this node
+            // reaches no leader, a follower may still reach one.
+            case LEADER ->
+                    hasLeaderElsewhere(id) ? EtcdRoute.LOCAL_WITHOUT_REPLICA : EtcdRoute.REPLICA;
+        };
+    }
+
+    /** The id of this node. */
+    public NodeId self() {
+        return self;
     }
 
     /**

@@ -21,6 +21,7 @@ import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.group.FakeReplica;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.AccessControl.Port;
+import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.SilentCallListener;
 import io.quorate.core.NodeId;
@@ -245,6 +246,14 @@ final class RoutedNode implements AutoCloseable {
                     dead.add(leader);
                     elect(group, successor);
                 });
+    }
+
+    /** Where n2 runs a call of etcd's API for a keyspace with a group of its own. */
+    Router.EtcdRoute routeEtcd(String keyspace, Router.EtcdNeed need) {
+        var location = directory.named(keyspace).orElseThrow();
+        var selected =
+                new SelectedKeyspace(location.keyspace().id(), keyspace, location.group(), false);
+        return dispatcher.router().routeEtcd(selected, need);
     }
 
     void stop() {

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.Router.EtcdNeed;
+import io.quorate.api.Router.EtcdRoute;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
@@ -203,6 +205,21 @@ final class RouterTest {
         assertEquals("n4 group 2", get("far"));
         inGroup(2);
         assertEquals("NO_LEADER", status());
+    }
+
+    @Test
+    void aCallOfEtcdsApiRunsWhereItFindsWhatItNeeds() {
+        node.add("far", placedOn("n3", "n4"));
+        assertEquals(EtcdRoute.LOCAL_WITHOUT_REPLICA, node.routeEtcd("far", EtcdNeed.NOTHING));
+        assertEquals(EtcdRoute.REPLICA, node.routeEtcd("far", EtcdNeed.LEADER));
+        node.elect(2, "n4");
+        assertEquals(EtcdRoute.LOCAL_WITHOUT_REPLICA, node.routeEtcd("far", EtcdNeed.LEADER));
+        assertEquals(EtcdRoute.REPLICA, node.routeEtcd("far", EtcdNeed.REPLICA));
+        node.host(2, true);
+        assertEquals(EtcdRoute.LOCAL, node.routeEtcd("far", EtcdNeed.REPLICA));
+
+        node.add("new", ON_ALL);
+        assertEquals(EtcdRoute.LOCAL_LATER, node.routeEtcd("new", EtcdNeed.REPLICA));
     }
 
     @Test

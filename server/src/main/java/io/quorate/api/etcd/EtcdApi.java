@@ -11,6 +11,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
 import io.quorate.api.Dispatcher;
+import io.quorate.api.Router.EtcdRoute;
 import io.quorate.api.etcd.EtcdHandlers.Handler;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.auth.RightsSync;
@@ -94,6 +95,7 @@ public final class EtcdApi {
                             first,
                             first,
                             SelectedKeyspace.DEFAULT,
+                            EtcdRoute.LOCAL,
                             responses,
                             self.clusterId(),
                             EtcdNode.memberId(self.node().name()),
@@ -251,7 +253,7 @@ public final class EtcdApi {
         if (isOfMember && node.first().isExcluded())
             return Optional.of(EtcdAvailability.turnedAway());
         if (isOfMember
-                ? node.keyspace().isDefault() || !EtcdMethods.isForwarded(method)
+                ? node.keyspace().isDefault() || !EtcdMethods.isForwardable(method)
                 : !node.keyspace().isDefault() && !EtcdMethods.isForTenants(method))
             return Optional.of(EtcdError.DENIED.exception());
         // Without a local replica the call must be forwarded. Refuse it if it came from another

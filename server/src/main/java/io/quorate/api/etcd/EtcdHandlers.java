@@ -231,7 +231,7 @@ final class EtcdHandlers {
                 method,
                 (call, client, _) ->
                         new EtcdUnaryCall<>(
-                                call, client, isForwarded(call, method) ? forward : serve));
+                                call, client, call.node().forwards() ? forward : serve));
     }
 
     private <Q, A> void addStream(
@@ -241,19 +241,10 @@ final class EtcdHandlers {
                 method,
                 (call, client, headers) -> {
                     var stream = new ResumableStream<>(client, call.node(), call.client());
-                    return isForwarded(call, method)
+                    return call.node().forwards()
                             ? EtcdForwarder.forward(call, stream)
                             : ending(call, handler.apply(call, headers).startCall(stream, headers));
                 });
-    }
-
-    private static boolean isForwarded(EtcdCall call, MethodDescriptor<?, ?> method) {
-        EtcdNode node = call.node();
-        if (node.isLocal() || !EtcdMethods.isForwarded(method)) return false;
-        // The steps of a lock call need the leader. If this member cannot reach one, it forwards
-        // the whole call, because a follower may still reach its leader.
-        return !EtcdMethods.waitsInLockQueue(method)
-                || !node.dispatcher().router().hasLeaderElsewhere(node.keyspace().group());
     }
 
     private <Q, A> void add(MethodDescriptor<Q, A> method, Handler<Q, A> handler) {

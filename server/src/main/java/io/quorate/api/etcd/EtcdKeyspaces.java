@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.Router;
+import io.quorate.api.Router.EtcdRoute;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.KeyspaceSelector;
 import io.quorate.auth.SelectedKeyspace;
@@ -71,7 +72,9 @@ final class EtcdKeyspaces {
                 .thenCompose(keyspace ->
                         new RetryLoop<>(
                                         ofDefault.loop(),
-                                        () -> completedFuture(locate(keyspace, needsLeader)),
+                                        () ->
+                                                completedFuture(
+                                                        locate(keyspace, method, needsLeader)),
                                         why -> isWorthWaiting(why) && RetryLoop.hasTime(startNanos))
                                 .start());
     }
@@ -96,16 +99,19 @@ final class EtcdKeyspaces {
                 () -> failedFuture(EtcdError.NO_LEADER.exception()));
     }
 
-    private EtcdNode locate(SelectedKeyspace keyspace, boolean needsLeader) {
-        return switch (ofDefault.dispatcher().router().routeEtcd(keyspace)) {
+    private EtcdNode locate(
+            SelectedKeyspace keyspace, MethodDescriptor<?, ?> method, boolean needsLeader) {
+        EtcdRoute route =
+                ofDefault.dispatcher().router().routeEtcd(keyspace, EtcdMethods.need(method));
+        return switch (route) {
             case LOCAL -> {
                 EtcdGroup group = groups.get(keyspace.group());
                 group.availability().begin();
-                yield ofDefault.in(keyspace, group);
+                yield ofDefault.in(keyspace, group, route);
             }
-            case REPLICA -> {
+            case REPLICA, LOCAL_WITHOUT_REPLICA -> {
                 if (needsLeader && !isHealthy(keyspace)) throw EtcdError.NO_LEADER.exception();
-                yield ofDefault.in(keyspace, ofDefault.first());
+                yield ofDefault.in(keyspace, ofDefault.first(), route);
             }
             case LOCAL_LATER -> throw EtcdAvailability.turnedAway();
         };

@@ -1,6 +1,7 @@
 package io.quorate.api.etcd;
 
 import io.grpc.Status;
+import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.UnlockRequest;
@@ -29,12 +30,12 @@ final class EtcdLockWaiter {
     private static final long WAIT_MILLIS = 3_000;
 
     /**
-     * One request for a lock. It joins the lock's queue if {@code createRevision} is 0. Otherwise
-     * it waits with the queue entry that was created at that revision. A leader of release 0.4.0
-     * leaves the response's mod revisions 0.
+     * One request for a lock. It adds the lock's name and the lease to {@code step}, which joins
+     * the queue or waits with an entry. A leader of release 0.4.0 leaves the response's mod
+     * revisions 0.
      */
     interface Attempt {
-        CompletableFuture<LockResponse> make(EtcdCall caller, long createRevision, long waitMillis);
+        CompletableFuture<LockResponse> make(EtcdCall caller, LockRequest step);
     }
 
     /** Completes when the caller holds the lock. */
@@ -83,8 +84,9 @@ final class EtcdLockWaiter {
      * that this member learns which entry it has written, and can remove it.
      */
     private void join() {
+        var step = LockRequest.newBuilder().setTakesOver(true).setWaitMs(1).build();
         CompletableFuture<LockResponse> joined =
-                attempt.make(call.uncancelable(), 0, 1).thenApply(this::noteWrite);
+                attempt.make(call.uncancelable(), step).thenApply(this::noteWrite);
         joining = joined;
         await(joined);
     }
@@ -108,7 +110,7 @@ final class EtcdLockWaiter {
     private void proceed(LockResponse place) {
         long created = place.getFence().getCreateRevision();
         if (!place.getHeld()) {
-            await(attempt.make(call, created, WAIT_MILLIS));
+            await(attempt.make(call, waitingWith(created)));
         } else if (place.getHeldModRevision() == written || created == seenFirst) {
             // The caller holds the lock even if this member fails to apply the write that says so.
             var applied = call.waits().applied(place.getHeader());
@@ -117,6 +119,15 @@ final class EtcdLockWaiter {
             seenFirst = created;
             join();
         }
+    }
+
+    private LockRequest waitingWith(long created) {
+        var step = LockRequest.newBuilder().setCreateRevision(created).setWaitMs(WAIT_MILLIS);
+        if (written != 0) {
+            String self = call.node().dispatcher().router().self().name();
+            step.getWaitingMemberBuilder().setId(self).setModRevision(written);
+        }
+        return step.build();
     }
 
     private void leave() {

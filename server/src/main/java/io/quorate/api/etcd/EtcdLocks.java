@@ -26,7 +26,6 @@ import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
-import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.ProclaimRequest;
@@ -74,11 +73,10 @@ final class EtcdLocks {
     }
 
     private static Attempt locking(ByteString name, long lease) {
-        var lock = LockRequest.newBuilder().setName(name).setLease(lease).setTakesOver(true);
-        return (caller, created, millis) ->
+        return (caller, step) ->
                 caller.ask(
                         LocksGrpc.getLockMethod(),
-                        lock.setCreateRevision(created).setWaitMs(millis).build());
+                        step.toBuilder().setName(name).setLease(lease).build());
     }
 
     CompletableFuture<EtcdElection.CampaignResponse> campaign(
@@ -91,17 +89,20 @@ final class EtcdLocks {
     }
 
     private static Attempt campaigning(EtcdElection.CampaignRequest request, long lease) {
-        var campaign =
-                CampaignRequest.newBuilder()
-                        .setName(request.getName())
-                        .setValue(request.getValue())
-                        .setLease(lease)
-                        .setTakesOver(true);
-        return (caller, created, millis) ->
-                caller.ask(
-                                ElectionsGrpc.getCampaignMethod(),
-                                campaign.setCreateRevision(created).setWaitMs(millis).build())
-                        .thenApply(EtcdLocks::asLock);
+        return (caller, step) -> {
+            CampaignRequest campaign =
+                    CampaignRequest.newBuilder()
+                            .setName(request.getName())
+                            .setValue(request.getValue())
+                            .setLease(lease)
+                            .setTakesOver(step.getTakesOver())
+                            .setCreateRevision(step.getCreateRevision())
+                            .setWaitMs(step.getWaitMs())
+                            .setWaitingMember(step.getWaitingMember())
+                            .build();
+            return caller.ask(ElectionsGrpc.getCampaignMethod(), campaign)
+                    .thenApply(EtcdLocks::asLock);
+        };
     }
 
     private static LockResponse asLock(CampaignResponse place) {

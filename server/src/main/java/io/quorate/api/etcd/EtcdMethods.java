@@ -4,6 +4,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.quorate.api.MethodSpec;
 import io.quorate.api.MethodSpecs;
+import io.quorate.api.Router;
+import io.quorate.api.Router.EtcdNeed;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.ElectionGrpc;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Classifies the methods of etcd's API: which are read-only, which are forwarded, which are open to
@@ -73,7 +74,7 @@ public final class EtcdMethods {
     private static final Map<String, MethodSpec<?>> FORWARDED =
             SERVICES.stream()
                     .flatMap(service -> service.getMethods().stream())
-                    .filter(EtcdMethods::isForwarded)
+                    .filter(EtcdMethods::isForwardable)
                     .collect(
                             Collectors.toUnmodifiableMap(
                                     MethodDescriptor::getFullMethodName, EtcdMethods::newSpec));
@@ -84,23 +85,19 @@ public final class EtcdMethods {
         return READ_ONLY.contains(method.getBareMethodName());
     }
 
-    /**
-     * Whether this etcd method needs a replica of the keyspace, so that a node without one forwards
-     * the call, unless it {@link #waitsInLockQueue}. Members of release 0.4.0 forward those too.
-     */
-    static boolean isForwarded(MethodDescriptor<?, ?> method) {
+    /** Whether a node without a replica of the keyspace may forward a call of this etcd method. */
+    static boolean isForwardable(MethodDescriptor<?, ?> method) {
         return OF_REPLICA.contains(method.getServiceName())
                 || (MaintenanceGrpc.SERVICE_NAME.equals(method.getServiceName())
                         && MAINTAIN_REPLICA.contains(method.getBareMethodName()));
     }
 
-    /**
-     * Whether a call of this method waits in the queue of a lock. Even a member without a replica
-     * translates such a call, and forwards only its steps. So the member that the client called
-     * knows the client's queue entry, and keeps or removes it when a replica stops.
-     */
-    static boolean waitsInLockQueue(MethodDescriptor<?, ?> method) {
-        return OF_LOCK_QUEUE.contains(method.getBareMethodName());
+    /** What a call of this method needs, by which {@link Router#routeEtcd} decides its route. */
+    static EtcdNeed need(MethodDescriptor<?, ?> method) {
+        if (!isForwardable(method)) return EtcdNeed.NOTHING;
+        return OF_LOCK_QUEUE.contains(method.getBareMethodName())
+                ? EtcdNeed.LEADER
+                : EtcdNeed.REPLICA;
     }
 
     /**
@@ -116,7 +113,7 @@ public final class EtcdMethods {
      * manage what all tenants share, such as members and users.
      */
     static boolean isForTenants(MethodDescriptor<?, ?> method) {
-        return isForwarded(method)
+        return isForwardable(method)
                 || needsNoKeyspace(method)
                 || "Snapshot".equals(method.getBareMethodName());
     }
@@ -158,14 +155,10 @@ public final class EtcdMethods {
 
     /** Like {@link #spec(MethodDescriptor)}, but a transaction without writes counts as a read. */
     static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method, Q request) {
-        return request instanceof Etcd.TxnRequest txn && onlyReads(txn)
+        return request instanceof Etcd.TxnRequest txn
+                        && EtcdTxn.hasOnly(txn, Etcd.RequestOp::hasRequestRange)
                 ? spec(method).with(MethodSpec.Trait.READ_ONLY)
                 : spec(method);
-    }
-
-    private static boolean onlyReads(Etcd.TxnRequest txn) {
-        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .allMatch(Etcd.RequestOp::hasRequestRange);
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.EventLoop;
 import io.quorate.api.Dispatcher;
+import io.quorate.api.Router;
+import io.quorate.api.Router.EtcdRoute;
 import io.quorate.auth.SelectedKeyspace;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.SplitMix64;
@@ -12,11 +14,12 @@ import io.quorate.etcd.Etcd;
 import java.util.UUID;
 
 /**
- * The per-keyspace context for etcd calls on this node.
+ * This node as an etcd call sees it: the call's keyspace, its replica, and the call's route.
  *
  * @param first the local replica of group 1, which stores the users
  * @param group the local replica of the keyspace's group, or that of group 1 if this node does not
  *     serve the keyspace's group
+ * @param route where the {@link Router} has decided that the call runs
  */
 record EtcdNode(
         EventLoop loop,
@@ -25,6 +28,7 @@ record EtcdNode(
         EtcdGroup first,
         EtcdGroup group,
         SelectedKeyspace keyspace,
+        EtcdRoute route,
         ResponseBudget responses,
         long clusterId,
         long memberId,
@@ -34,7 +38,7 @@ record EtcdNode(
      * A copy of this context for another keyspace. Each keyspace appears as a separate etcd
      * cluster, with its own cluster id.
      */
-    EtcdNode in(SelectedKeyspace other, EtcdGroup group) {
+    EtcdNode in(SelectedKeyspace other, EtcdGroup group, EtcdRoute route) {
         long id = other.isDefault() ? clusterId : SplitMix64.mix(clusterId + other.id());
         return new EtcdNode(
                 loop,
@@ -43,13 +47,19 @@ record EtcdNode(
                 first,
                 group,
                 other,
+                route,
                 responses,
                 id,
                 memberId,
                 version);
     }
 
-    /** Whether this node serves the keyspace's group. If not, it forwards calls to a replica. */
+    /** Whether the whole call is forwarded to a replica, and not translated on this node. */
+    boolean forwards() {
+        return route == EtcdRoute.REPLICA;
+    }
+
+    /** Whether this node has a replica of the keyspace's group. */
     boolean isLocal() {
         return group.id.equals(keyspace.group());
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,8 +54,13 @@ final class EtcdTxn {
      * member's local state, without a leader.
      */
     private static boolean needsNoLeader(Etcd.TxnRequest txn) {
+        return hasOnly(txn, operation -> operation.getRequestRange().getSerializable());
+    }
+
+    /** Whether all operations in both branches of a transaction are of one kind. */
+    static boolean hasOnly(Etcd.TxnRequest txn, Predicate<Etcd.RequestOp> kind) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .allMatch(operation -> operation.getRequestRange().getSerializable());
+                .allMatch(kind);
     }
 
     /**

@@ -195,7 +195,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private Optional<Long> timeoutMillis() {
         // A forwarded call needs no timeout here: the remote replica enforces its own, and pings
         // detect if that replica has died.
-        if (EtcdMethods.isForwarded(method) || isLocal) return Optional.empty();
+        if (EtcdMethods.isForwardable(method) || isLocal) return Optional.empty();
         return switch (request) {
             case GetRequest _, RangeRequest _ -> Optional.empty();
             case AddUserRequest _, SetPasswordRequest _, SignInRequest _ ->

@@ -10,18 +10,23 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.replica.api.Failure;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
+import io.quorate.v1.Fence;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.WaitingMember;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +37,9 @@ import java.util.function.Function;
  * only the entry before its own, so when a client leaves the queue, only one call wakes. If the
  * client cancels the call, the entry stays until its lease ends, and the client may call again. A
  * waiting call costs one watch, so the limit on watches is also the limit on waiting calls.
+ *
+ * <p>A member that waits for an etcd client removes that client's entry itself when the call fails.
+ * A removed member can no longer do that, so its call removes the entry here.
  *
  * <p>Runs on the event loop, except for the reads of the queue.
  */
@@ -49,9 +57,13 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private final long lease;
     private final Optional<Bytes> value;
     private final LockCommands.Existing existing;
+    private final WaitingMember waitingMember;
     private final boolean hasTimeout;
     private final long deadlineNanos;
     private LockQueue queue;
+
+    /** Whether {@link #queue} is in the request's keyspace, whose name is resolved first. */
+    private boolean hasBegun;
 
     /** The create revision of this call's queue entry; 0 until the entry exists. */
     private long createRevision;
@@ -87,10 +99,32 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                         ? LockCommands.Existing.REWRITTEN
                         : LockCommands.Existing.KEPT;
         this.createRevision = request.getCreateRevision();
+        this.waitingMember = request.getWaitingMember();
         this.hasTimeout = request.getWaitMs() != 0;
         long waitMs = hasTimeout ? request.getWaitMs() : WAIT_MS_MAX;
         this.deadlineNanos = service.clock().getAsLong() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-        call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
+        call.setOnCancelHandler(this::canceled);
+    }
+
+    private void canceled() {
+        watch.ifPresent(OneShotWatch::cancel);
+        if (hasBegun && isForRemovedMember()) leave();
+    }
+
+    private boolean isForRemovedMember() {
+        String id = waitingMember.getId();
+        return !id.isEmpty() && service.isRemoved().test(new NodeId(id));
+    }
+
+    /** Removes the entry, unless another call has taken it over, and then fails this call. */
+    private void leave() {
+        Command command =
+                LockCommands.dequeue(queue.keyspace(), fence(), waitingMember.getModRevision());
+        // The member turns this error into the one on which etcd's clients call another member.
+        StatusRuntimeException failure = service.group().failures().of(new Failure.NotConfirmed());
+        StreamObserver<Outcome> left =
+                Observers.of(_ -> Responses.fail(call, failure), enqueuedCall::onError);
+        service.group().writes().command(permit, command, left, (outcome, _) -> outcome);
     }
 
     private static void check(LockRequest request) {
@@ -99,6 +133,14 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
             throw GrpcErrors.invalid("create_revision is over 2^63");
         if (request.getWaitMs() < 0 || request.getWaitMs() > WAIT_MS_MAX)
             throw GrpcErrors.invalid("wait_ms is at most " + WAIT_MS_MAX);
+        WaitingMember member = request.getWaitingMember();
+        boolean isComplete =
+                NodeId.isValid(member.getId())
+                        && member.getModRevision() > 0
+                        && request.getCreateRevision() != 0;
+        if (!isComplete && !member.equals(WaitingMember.getDefaultInstance()))
+            throw GrpcErrors.invalid(
+                    "waiting_member needs a member's id, a mod_revision and a create_revision");
     }
 
     /** Joins the queue, unless the request names an existing entry, and starts to wait. */
@@ -108,6 +150,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     private void begin(int keyspace) {
         queue = queue.in(keyspace);
+        hasBegun = true;
         if (createRevision != 0) checkRank();
         else enqueue();
     }
@@ -213,15 +256,22 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     /** The response of a call that is in the queue, and does not hold the lock. */
     private LockResponse.Builder response(ResponseHeader seen) {
-        var response = LockResponse.newBuilder().setHeader(seen).setModRevision(modRevision);
-        response.getFenceBuilder()
+        return LockResponse.newBuilder()
+                .setHeader(seen)
+                .setModRevision(modRevision)
+                .setFence(fence());
+    }
+
+    private Fence fence() {
+        return Fence.newBuilder()
                 .setKeyspace(keyspaceName)
                 .setKey(Payloads.toWire(queue.key(lease)))
-                .setCreateRevision(createRevision);
-        return response;
+                .setCreateRevision(createRevision)
+                .build();
     }
 
     private void respond(LockResponse.Builder response) {
-        Responses.send(call, toResponse.apply(response.build()));
+        if (isForRemovedMember()) leave();
+        else Responses.send(call, toResponse.apply(response.build()));
     }
 }

@@ -15,6 +15,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.api.MethodSpec;
+import io.quorate.api.Router;
 import io.quorate.api.TestDispatcher;
 import io.quorate.api.group.ServiceFixture;
 import io.quorate.auth.AccessControl.Port;
@@ -24,6 +25,7 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
@@ -148,6 +150,7 @@ final class EtcdCallTest {
                 first,
                 first,
                 SelectedKeyspace.DEFAULT,
+                Router.EtcdRoute.LOCAL,
                 follower.responseBudget,
                 7,
                 1,
@@ -175,9 +178,14 @@ final class EtcdCallTest {
     }
 
     private void takeLock(LockRequest request, StreamObserver<LockResponse> to) {
-        assertTrue(request.getTakesOver());
-        if (request.getCreateRevision() == 0) joining.add(to);
-        else waiting.add(to);
+        if (request.getCreateRevision() == 0) {
+            assertTrue(request.getTakesOver());
+            joining.add(to);
+        } else {
+            assertTrue(NodeId.isValid(request.getWaitingMember().getId()));
+            assertTrue(request.getWaitingMember().getModRevision() >= request.getCreateRevision());
+            waiting.add(to);
+        }
     }
 
     private void takeUnlock(UnlockRequest request, StreamObserver<UnlockResponse> to) {

@@ -98,7 +98,8 @@ final class RenewalStreamsTest {
                         });
 
         Client in(SelectedKeyspace keyspace, EtcdGroup group) {
-            stream.routedTo(new EtcdNode(null, null, null, first, group, keyspace, null, 7, 1, ""));
+            stream.routedTo(
+                    new EtcdNode(null, null, null, first, group, keyspace, null, null, 7, 1, ""));
             return this;
         }
 
