@@ -23,9 +23,11 @@ import java.util.stream.Collectors;
 
 /**
  * Stores imported keys in batches, one batch at a time, so an import can resume after the last
- * finished batch. If the input repeats a key, the last value wins, except that a set gets all the
- * elements. A batch is one transaction, or one in each partition. In a quorum keyspace, which has
- * no transactions, a batch is a set of plain writes.
+ * finished batch. If the input repeats a key, the last value wins; but if the keyspace's values are
+ * sets, the key gets the elements of all its entries.
+ *
+ * <p>A batch is one transaction, or one transaction per partition. A quorum (Dynamo-style) keyspace
+ * has no transactions, so there a batch is stored with plain writes.
  */
 final class ImportBatcher {
 
@@ -112,7 +114,7 @@ final class ImportBatcher {
         allBytes = 0;
     }
 
-    /** Whether a failed batch may be partly stored. Never true if it was a single transaction. */
+    /** Whether a failed batch may be partly stored. False for a batch that is one transaction. */
     boolean mayBePartlyStored() {
         return hasPartialBatch || ring.filter(RingWrites::mayHaveWritten).isPresent();
     }

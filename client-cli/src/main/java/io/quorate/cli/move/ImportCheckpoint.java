@@ -26,12 +26,15 @@ import java.util.function.Predicate;
  *
  * @param task identifies the import by its source, target and options; another import cannot use
  *     the file
- * @param history the target keyspace's history (timeline). A recovery may lose imported keys, so a
- *     file from another history is rejected
+ * @param history identifies the target keyspace's timeline. A restore or recovery starts a new
+ *     timeline and may lose imported keys, so a file from another timeline is rejected
  */
 record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
 
-    /** Loads the saved stats. Returns the source's saved revision; empty if the import is new. */
+    /**
+     * Loads the checkpoint's counts into {@code stats}, and returns the source revision that the
+     * import was reading. Returns empty if no checkpoint has been saved yet.
+     */
     OptionalLong restore(ImportStats stats, Predicate<Bytes> exists) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
         if (!Files.isRegularFile(file)) throw invalid("is not a regular file");
@@ -63,9 +66,10 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
     }
 
     /**
-     * Whether a saved checkpoint comes from the keyspace's current history (timeline). A checkpoint
-     * of release 0.4.0 records only the epoch, which rises at each restore or failover, so only
-     * that is compared. Older ones record nothing, and are accepted.
+     * Whether a checkpoint was saved on the keyspace's current timeline, that is, with no restore,
+     * failover or wipe since. Checkpoints of release 0.4.0 record only the cluster's epoch, which
+     * rises at each restore or failover, so only the epoch is compared. Checkpoints of older
+     * releases record nothing about the timeline, and are accepted.
      */
     private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
         Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);

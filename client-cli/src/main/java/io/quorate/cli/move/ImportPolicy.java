@@ -39,7 +39,7 @@ record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
         return keyspace.ring().filter(ring -> ring.conflict() == rule).isPresent();
     }
 
-    /** Whether an entry is imported, or why not. It is refused if any of its values is refused. */
+    /** Whether an entry is imported, or why not. One refused value refuses the whole entry. */
     KeyOutcome of(Entry entry) {
         if (entry.siblings().isEmpty()) return ofValue(entry);
         if (keyspace.ring().filter(RingWrites::takesSeveralValues).isEmpty())

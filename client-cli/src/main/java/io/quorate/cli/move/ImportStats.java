@@ -20,9 +20,9 @@ import java.util.OptionalLong;
 final class ImportStats {
 
     /**
-     * The name of the checkpoint field that holds the last key that the import stored without a
-     * TTL. The field is empty if there is no such key. A resumed import checks that this key still
-     * exists, to detect a wiped cluster.
+     * The name of a checkpoint field. A resumed import detects a wiped cluster by checking that the
+     * key in this field still exists. The field holds the last key that the import stored without a
+     * TTL, or is empty if there is no such key.
      */
     static final String WITNESS = "witness";
 

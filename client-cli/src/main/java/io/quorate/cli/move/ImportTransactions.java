@@ -31,7 +31,10 @@ final class ImportTransactions {
         this.leases = new SharedLeases(client.leases());
     }
 
-    /** Stores a batch. Retries it in halves if it is too large, or if a lease has expired. */
+    /**
+     * Stores a batch. If the cluster refuses the batch as too large, or because a key's lease has
+     * expired, splits the batch and stores each half separately.
+     */
     void store(List<Entry> batch, BiConsumer<Entry, KeyOutcome> settled) {
         try {
             put(batch.stream().filter(entry -> outcome(entry) == KeyOutcome.STORED).toList());

@@ -16,19 +16,20 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Identifies a keyspace's history (timeline). Exports and import checkpoints record it, to detect
- * that a restore, recovery or wipe has happened since.
+ * Identifies a keyspace's timeline, here called its "history" (not the MVCC history). A restore,
+ * recovery or wipe starts a new timeline, which may lack keys of the old timeline. Exports and
+ * import checkpoints record the timeline, to detect such a change.
  *
- * @param epoch rises at each restore, promotion and recovery of the cluster
+ * @param epoch rises at each restore, standby promotion and recovery of the cluster
  * @param group the keyspace's group number, which changes when a quorum keyspace is recreated empty
- * @param id the id of the cluster's history, in hex, which changes when the cluster is wiped and
+ * @param id the id of the cluster's timeline, in hex, which changes when the cluster is wiped and
  *     set up again; empty if unknown
  */
 record KeyspaceHistory(long epoch, long group, String id) {
 
     /**
-     * The timeout for fetching the cluster's history (timeline) id, which the first consensus group
-     * stores. It is short because an export must work even while that group is down.
+     * The timeout for fetching the id of the cluster's timeline from the first consensus group. The
+     * timeout is short because an export must work even while that group is down.
      */
     private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
@@ -41,14 +42,14 @@ record KeyspaceHistory(long epoch, long group, String id) {
         return new KeyspaceHistory(state.header().epoch(), state.keyspace().group(), idOf(client));
     }
 
-    /** Builds the history from the response header of a read, which works without a leader. */
+    /** Identifies the timeline by a read's response header, so that no leader is needed. */
     static KeyspaceHistory of(KvClient client, Header read) {
         return new KeyspaceHistory(read.epoch(), read.group(), idOf(client));
     }
 
     /**
-     * The id of the cluster's current history; empty if the request fails or the history has no id,
-     * as before cluster version 10.
+     * The id of the cluster's current timeline. Empty if the request fails, or if the timeline has
+     * no id, as in clusters below cluster version 10.
      */
     private static String idOf(KvClient client) {
         try {
@@ -65,8 +66,8 @@ record KeyspaceHistory(long epoch, long group, String id) {
     }
 
     /**
-     * Reads the history from an export header or a checkpoint; empty if that was written by a
-     * release before 0.5.0, which recorded none.
+     * Reads the timeline from an export header or a checkpoint. Returns empty for a file written by
+     * a release before 0.5.0, since those releases did not record the full timeline.
      */
     static Optional<KeyspaceHistory> read(JsonFields fields) throws JsonParseException {
         return fields.has(GROUP)
@@ -87,8 +88,8 @@ record KeyspaceHistory(long epoch, long group, String id) {
     }
 
     /**
-     * Throws if the keyspace's history has changed from this one, so that keys may have been lost
-     * during the export or import that {@code task} names.
+     * Throws if the keyspace is no longer on this timeline, because a restore or recovery may then
+     * have lost keys. {@code task} names the running export or import in the error message.
      */
     void requireContinued(KvClient client, KeyspaceState now, String task) {
         requireContinuedBy(of(client, now), task);
@@ -103,8 +104,8 @@ record KeyspaceHistory(long epoch, long group, String id) {
     }
 
     /**
-     * Whether this is still the history (timeline) {@code earlier}, so that no restore, recovery or
-     * wipe has lost keys in between. An unknown history id matches any id.
+     * Whether this timeline is the same as {@code earlier}, which means that no restore, recovery
+     * or wipe has happened in between. An unknown timeline id matches any id.
      */
     boolean continues(KeyspaceHistory earlier) {
         return epoch == earlier.epoch

@@ -98,10 +98,10 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // This exit code is used only if the command changed no key. A request can still have
-            // an unknown outcome then: reading a lease's TTL goes through the consensus log, like a
-            // write. Use UNREACHABLE for that, since OUTCOME_UNKNOWN would suggest that keys may
-            // have changed.
+            // Choose the exit code for a command that changed no key. Even such a command can fail
+            // with an unknown outcome, because reading a lease's TTL goes through the consensus log
+            // like a write. Report that failure as UNREACHABLE, since OUTCOME_UNKNOWN would suggest
+            // that keys may have changed.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

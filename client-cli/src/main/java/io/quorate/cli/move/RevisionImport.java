@@ -24,9 +24,9 @@ import java.util.Optional;
 
 /**
  * Copies etcd's keys, with their revisions, into a keyspace that is closed to clients ("loading")
- * until the copy is finished. All progress is stored in the keyspace, so each attempt starts by
- * reading it from there. That also lets one process finish the import while another runs with
- * {@code --follow}.
+ * until the copy is finished. The import's progress is stored in the keyspace itself, and each
+ * attempt starts by reading that progress. So one kvctl process can finish the import while another
+ * process is still copying with {@code --follow}.
  */
 final class RevisionImport {
 
@@ -74,8 +74,8 @@ final class RevisionImport {
     private boolean isFinishSent;
 
     /**
-     * Whether this process knows that the keyspace's keys come from the etcd that it is connected
-     * to, because it started the import or has verified this.
+     * Whether the keyspace's keys are known to come from the connected etcd. True once this process
+     * has started the import itself, or has verified the source of an earlier import.
      */
     private boolean knowsSource;
 
@@ -141,8 +141,8 @@ final class RevisionImport {
     }
 
     /**
-     * Whether the request that ends the import and opens the keyspace to clients was sent. If so,
-     * the keyspace may be open even though that request has failed.
+     * Whether this process has sent the final request, which ends the import and opens the keyspace
+     * to clients. If so, the keyspace may be open even if the request returned an error.
      */
     boolean isFinishSent() {
         return isFinishSent;
@@ -211,8 +211,8 @@ final class RevisionImport {
 
     private Finished finish(EtcdHistory.Events events, Duration quiet) {
         KeyspaceLoader load = loader.orElseThrow();
-        // Catch up twice. The first round may take long, and if etcd's writers stop only during
-        // that round, it misses their last writes.
+        // Catch up twice. The first round may take long, and copies only up to the revision that
+        // etcd had when the round began. The second round copies the writes made since.
         catchUp(events);
         catchUp(events);
         long stopped = events.complete();
@@ -292,18 +292,18 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // An empty, new keyspace may already report a revision far above etcd's. Treat that as 0
-        // and try the import anyway: the cluster refuses the import only if the keyspace already
-        // has MVCC history.
+        // An empty, new keyspace may already report a revision far above etcd's. Treat such a
+        // revision as 0 and try the import anyway: the cluster refuses the import only if the
+        // keyspace already has MVCC history.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // Decide whether an interrupted copy can be continued. It may have stopped partway through
-        // the events of revision 'reached', so the watch must replay that revision. That requires
-        // 'reached' to be strictly above 'oldest', etcd's compacted revision, because compaction
-        // also drops the delete events at 'oldest' itself.
+        // Decide whether an interrupted copy can be continued. If the copy has applied any watch
+        // events, it may have stopped partway through revision 'reached', so etcd must replay that
+        // revision. 'reached' must then be strictly above 'oldest', etcd's compacted revision,
+        // because compaction also drops the delete events at 'oldest' itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(load ->

@@ -64,7 +64,10 @@ final class Rewind {
         }
     }
 
-    /** The key prefix to rewind, {@code from} the latest revision {@code to} an earlier one. */
+    /**
+     * What to rewind: the keys under {@code prefix}, from the latest revision ({@code from}) back
+     * to an earlier revision ({@code to}).
+     */
     record Span(Bytes prefix, long from, long to) {}
 
     private final KvClient client;
@@ -82,9 +85,9 @@ final class Rewind {
     }
 
     /**
-     * Runs the rewind. It reads all differences before the first write, because writing may trigger
-     * a compaction that removes the target revision. It first makes the writes that reduce the
-     * keyspace's size, so that a keyspace at its size limit can be rewound.
+     * Runs the rewind. All differences are read before the first write, because writing may trigger
+     * a compaction that removes the target revision. Writes that need no extra space are made
+     * first, so that even a keyspace at its size limit can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
         try (var freeing = new RewindPlan(temporaryDirectory);

@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The writes that {@code kvctl rewind} is going to make. They are kept in memory, because a
- * container may have no writable directory. Only writes beyond the memory limit go to a temporary
- * file.
+ * The writes that {@code kvctl rewind} is going to make. The writes are kept in memory up to a
+ * limit, and only the rest goes to a temporary file. The file is a last resort because kvctl may
+ * run in a container without a writable directory.
  */
 final class RewindPlan implements Closeable {
 

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Grants one lease for each lease of the import's source, so that keys still expire together. */
+/**
+ * Recreates the leases of an import's source in the target cluster, so that keys that shared a
+ * lease still expire together.
+ */
 final class SharedLeases {
 
     /**
@@ -31,7 +34,10 @@ final class SharedLeases {
         this.leases = leases;
     }
 
-    /** Grants a lease in this cluster, with the given TTL, for each source lease that lacks one. */
+    /**
+     * Grants a lease in the target cluster for each source lease that has no counterpart there yet.
+     * {@code ttls} maps the name of each source lease to the TTL to grant.
+     */
     void grant(Map<String, Duration> ttls) {
         var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
         known.putAll(ConcurrentCalls.call(missing, name -> grant(ttls.get(name))));

@@ -28,9 +28,10 @@ final class SourceCheck {
     }
 
     /**
-     * The check samples this many of the keyspace's oldest keys, by modification revision, and as
-     * many of its newest. The oldest keys are the most likely to still be in etcd after a
-     * compaction. The newest keys distinguish an etcd from a clone of it.
+     * The sample size: the check takes this many of the keyspace's oldest keys, and this many of
+     * its newest keys, by modification revision. The oldest keys are the most likely to still be in
+     * etcd after a compaction. The newest keys tell the source etcd from a clone, which shares only
+     * the older keys.
      */
     private static final int SAMPLES = 16;
 

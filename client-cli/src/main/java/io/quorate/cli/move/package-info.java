@@ -1,7 +1,7 @@
 /**
- * {@code kvctl export} copies keys out of a cluster, and {@code kvctl import} copies keys into one.
- * {@code kvctl rewind} restores keys from the cluster's history. Only the command and option
- * classes deal with the command line.
+ * {@code kvctl export} copies keys out of a cluster, and {@code kvctl import} copies keys into a
+ * cluster. {@code kvctl rewind} resets keys to their values at an earlier revision. Only the
+ * command and option classes deal with the command line.
  *
  * <p>Start reading at {@code Export} and {@code Import}. The classes that read from dump files or
  * from etcd are in {@code cli.move.source}.

@@ -147,7 +147,8 @@ public final class Json {
     }
 
     /**
-     * Writes a consensus group's number as the field {@code group}, unless it is the default, 1.
+     * Writes a consensus group's number as the field {@code group}. Omits the field for group 1,
+     * the default group.
      */
     public Json group(int number) {
         return number == Groups.FIRST ? this : field("group", number);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An error message for a special case in which the usual message for the {@code reason} would
- * mislead. The case is recognized by the substring {@code marker} in the server's error message.
+ * Replaces kvctl's usual message for an error {@code reason} in a case where the usual message
+ * would mislead. The replacement applies if the server's error text contains {@code marker}.
  */
 record SpecialErrorMessage(Reason reason, String marker, String description, String advice) {
 

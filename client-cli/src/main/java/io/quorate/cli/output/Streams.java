@@ -20,7 +20,7 @@ import java.util.Map;
  * The standard streams of kvctl. Standard output is a plain stream and not a {@code PrintStream},
  * which would swallow failures.
  *
- * @param err messages for people, always in UTF-8; the writer of a message flushes it
+ * @param err standard error, for messages to the user, always in UTF-8; callers must flush it
  * @param environment the environment variables
  */
 public record Streams(

@@ -20,8 +20,10 @@ public record PlacementWait(Subcommand command, KvClient client, WaitLimit limit
     private static final long PAUSE_NANOS = 200_000_000;
 
     /**
-     * Polls the placement status until {@code awaited} finds no more groups to wait for, and
-     * returns that status. Returns empty if the wait limit (timeout or Ctrl-C) is reached first.
+     * Polls the placement status until there is no group left to wait for, and returns the last
+     * status. Returns empty if the timeout or Ctrl-C comes first.
+     *
+     * @param awaited picks from a status the groups that are still being waited for
      */
     public Optional<Placement.Status> until(
             Function<Placement.Status, List<Placement.Group>> awaited) {

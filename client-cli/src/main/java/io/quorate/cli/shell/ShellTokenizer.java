@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits the input of kvctl's shell into commands and their words, as {@code sh} does. A newline
- * ends a command; the input can have several lines, because a terminal delivers pasted lines
- * together. White space ends a word. Text in {@code '...'} is taken literally. A backslash makes
- * the next character literal; inside {@code "..."} it does so only before a quote or a backslash.
- * {@code $'...'} supports {@link Escapes}. {@code #} begins a comment. There is no variable or
- * command substitution.
+ * Splits the input of kvctl's shell into commands and their words, as {@code sh} does. The input
+ * can have several lines, because a terminal delivers pasted lines together.
+ *
+ * <p>A newline ends a command, white space ends a word, and {@code #} begins a comment. Text in
+ * {@code '...'} is taken literally. Outside quotes, a backslash makes the next character literal.
+ * Inside {@code "..."}, a backslash escapes only a double quote or another backslash. {@code
+ * $'...'} supports {@link Escapes}. There is no variable or command substitution.
  */
 final class ShellTokenizer {
 

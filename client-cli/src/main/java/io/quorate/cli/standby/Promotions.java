@@ -53,9 +53,10 @@ final class Promotions {
     }
 
     /**
-     * Runs {@code call}, and returns false if the member rejects the client's auth token. Any other
-     * error is thrown. A token that a member issued while the cluster had no leader becomes invalid
-     * when that member restarts, so retrying with it is pointless.
+     * Runs {@code call} to test whether a member still accepts the client's auth token. Returns
+     * false if the token is rejected, and throws any other error. A token issued while the cluster
+     * had no leader is valid only until the issuing member restarts. After that, retrying with the
+     * token is pointless.
      */
     static boolean acceptsToken(Runnable call) {
         try {

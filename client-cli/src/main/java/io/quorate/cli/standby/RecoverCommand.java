@@ -59,9 +59,8 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // If this dry run fails, there is nothing to clean up. A real recovery differs: it stops
-        // members from accepting log entries, so after a failure the user must rerun it to unblock
-        // them.
+        // Begin with a dry run. Its errors need no special handling, because a dry run does not
+        // stop the members from accepting log entries, as the real recovery below does.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {
@@ -91,9 +90,9 @@ public final class RecoverCommand extends Subcommand {
     }
 
     /**
-     * Runs the recovery, with retries. A recovery first freezes the members, so that they accept no
-     * more log entries. A member that is the only voter of a group restarts at that point, which
-     * makes the attempt fail.
+     * Runs the recovery, and retries because the first attempt can fail in normal operation. Each
+     * attempt begins by freezing the members, so that they accept no more log entries. Freezing
+     * restarts any member that is the only voter of a group, and that restart fails the attempt.
      */
     private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;

@@ -151,7 +151,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         streams.flush();
     }
 
-    /** The site's members that will not be voters after the promotion, which removes them. */
+    /** The members of the promoted site that do not become voters, and so are removed. */
     private List<String> leftOut(Standby.Promotion plan, Standby.Status status) {
         return members(status)
                 .map(Standby.Member::id)

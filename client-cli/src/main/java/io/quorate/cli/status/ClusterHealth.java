@@ -27,7 +27,10 @@ import java.util.Optional;
 public record ClusterHealth(
         boolean serves, boolean hasLostData, String leader, List<String> problems) {
 
-    /** The most revisions that a healthy member may lag, given the writes in flight under load. */
+    /**
+     * How many revisions a member can lag and still count as healthy. Some lag is normal under
+     * load, because writes are always in flight.
+     */
     public static final long LAG_REVISIONS_MAX = 10_000;
 
     /** The text in a member's error message that shows that its disk was wiped. */
@@ -83,8 +86,8 @@ public record ClusterHealth(
      * @throws KvException if no majority confirms one
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // Describing a keyspace is a linearizable read, so it returns such a revision. A get would
-        // too, but it would need a key that is stored in this consensus group.
+        // Describing a keyspace is a linearizable read, so its revision includes all acknowledged
+        // writes. A get would work too, but needs a key stored in this consensus group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
@@ -111,8 +114,8 @@ public record ClusterHealth(
     }
 
     /**
-     * Why a member returned no status, as text to follow its name. A lost disk is recognized by the
-     * error's message, because it has no reason code of its own.
+     * Why a member returned no status, as text to append to the member's name. A lost disk is
+     * recognized by the error's text, because there is no reason code for a lost disk.
      */
     private static String whyNoStatus(String id, MemberStatuses cluster) {
         for (MemberStatuses.Row row : cluster.rows()) {

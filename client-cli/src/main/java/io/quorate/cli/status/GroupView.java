@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
     /**
-     * Fetches the groups, sorted by number, from the reachable members. A member that runs a
-     * release without multiple groups reports no groups.
+     * Fetches the consensus groups, sorted by number, from the reachable members. A member whose
+     * release is too old to support multiple groups reports no groups.
      */
     static List<GroupView> fetch(KvClient client, MemberStatuses cluster) {
         List<CompletableFuture<GroupList>> asked = new ArrayList<>();

@@ -113,8 +113,9 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * An address for each member, including those that are down. If a member is up but kvctl cannot
-     * reach its advertised address, the list has the address of an endpoint that answered instead.
+     * An address for each member, including members that are down. Normally this is the member's
+     * advertised address. If a member is up but kvctl cannot connect to that address, the list has
+     * the address of the first member that answered instead.
      *
      * @throws KvException if no member answers
      */
@@ -167,7 +168,10 @@ public record MemberStatuses(List<Row> rows) {
         return new Row(id, address, Optional.empty(), Optional.of(why), nanos);
     }
 
-    /** The members that other members list with a client address, and that were not asked yet. */
+    /**
+     * The members that are still to be asked for their status: those that appear with a client
+     * address in a response's member list, but have no row yet.
+     */
     private Collection<Peer> missingMembers() {
         Map<String, Peer> named = new LinkedHashMap<>();
         for (MemberStatus status : statuses()) {

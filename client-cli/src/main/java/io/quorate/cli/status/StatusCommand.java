@@ -41,9 +41,9 @@ import java.util.Optional;
 public final class StatusCommand extends Subcommand {
 
     /**
-     * The cap on the JSON field {@code cluster_version}. Scripts wait until that field equals 3
-     * before they create groups, so the field stays at 3 even if the cluster's version is higher.
-     * The field {@code feature_level} has the real version.
+     * The highest value printed in the JSON field {@code cluster_version}. Consensus groups can be
+     * created from cluster version 3 on, and existing scripts wait until the field equals exactly
+     * 3. So the field stays at 3 in later versions, and {@code feature_level} has the real version.
      */
     private static final int VERSION_WITH_GROUPS = 3;
 

@@ -21,8 +21,8 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     private static final int ROWS_MAX = 12;
 
     /**
-     * The table for the next screen refresh. {@code later} has the groups' new statuses, and {@code
-     * seconds} is the time since this table, over which the rates are computed.
+     * The table for the next screen refresh. {@code later} has the groups' new statuses. The rates
+     * are computed over {@code seconds}, the time since the previous refresh.
      */
     TopGroups next(List<GroupView> later, double seconds) {
         return new TopGroups(later, TopView.rates(applied(groups), applied(later), seconds));

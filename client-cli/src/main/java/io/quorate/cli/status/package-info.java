@@ -1,6 +1,6 @@
 /**
- * {@code kvctl status}, {@code health} and {@code top}, and the views of the cluster that other
- * commands use too. This package must not know those commands.
+ * {@code kvctl status}, {@code health} and {@code top}. Commands in other packages also use the
+ * views of the cluster defined here; this package must not depend on those other packages.
  *
  * <p>Start reading at {@code MemberStatuses}.
  */

@@ -65,9 +65,9 @@ public final class TransactionsCommand extends CommandGroup {
 
         /**
          * Lists the unfinished transactions that span consensus groups. If some groups have
-         * replicas on only some members, a member may not know every transaction, so this merges
-         * the lists of all members. If no member answers, it repeats the request through {@code
-         * client}, so that the resulting exception tells the user why.
+         * replicas on only some members, no single member is sure to know every transaction. In
+         * that case the lists of all members are merged. If no member returns a list, the request
+         * is sent once more through {@code client}, so that its exception tells the user why.
          */
         private List<Transactions.Open> open(KvClient client) {
             if (PlacedGroups.of(client).isEmpty())

@@ -127,8 +127,8 @@ final class TxnTokenizer {
     }
 
     /**
-     * Reads a parenthesis. One that is part of a word, as in {@code job()}, is kept. Any other ends
-     * the current word and is dropped.
+     * Reads a parenthesis. A parenthesis that is part of a word, as in {@code job()}, is kept. Any
+     * other parenthesis ends the current word and is dropped.
      */
     private void parenthesis(char c) throws SyntaxException {
         if (c == '(') opens();

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The bank workload. Every keyspace has the same number of accounts, given by {@code each}.
- * Transfers move amounts between accounts, so the sum of all balances must never change.
+ * The bank workload. Every keyspace has {@code each} accounts. Transfers move amounts between
+ * accounts, so the sum of all balances must never change.
  */
 public record Accounts(List<String> keyspaces, String prefix, int each) {
 
@@ -79,7 +79,7 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
         });
     }
 
-    /** Adds to a balance. A missing account counts as 0, so its loss shows in the sum. */
+    /** Adds to a balance. A missing account counts as 0, so a lost account makes the sum wrong. */
     private void add(Transaction txn, Account account, long amount) {
         Transaction there = txn.keyspace(account.keyspace());
         Bytes key = key(account.number());

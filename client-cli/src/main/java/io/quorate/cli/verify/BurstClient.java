@@ -44,9 +44,9 @@ final class BurstClient {
     private long written;
 
     /**
-     * Creates a client that appears in the history as {@link #SIZE} clients, numbered from {@code
-     * firstNumber}. This is needed because it runs operations concurrently, while a history allows
-     * only one outstanding operation per client.
+     * Creates a client that sends {@link #SIZE} operations at a time. The checkers allow only one
+     * outstanding operation per client, so the operations are recorded under that many different
+     * client numbers, starting at {@code firstNumber}.
      */
     BurstClient(
             int firstNumber,

@@ -16,7 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** One checker's verdict on a history. {@code checker} is its name in the report. */
+/**
+ * One checker's verdict on a recorded history of operations. {@code checker} is the checker's name
+ * in the report.
+ */
 public record Finding(String checker, Verdict verdict) {
 
     /**

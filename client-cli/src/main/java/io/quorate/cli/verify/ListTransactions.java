@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads lists and appends to them in one transaction. It reads all lists at one revision, and
- * writes only if none of them has changed since; otherwise it starts again. A list is the value of
- * one key, with commas between its elements.
+ * Runs list reads and appends as one optimistic transaction. The transaction reads all its lists at
+ * one revision, and writes only if no list has changed since; otherwise it starts again. A list is
+ * the value of one key, with commas between the elements.
  *
  * @param keys maps the name of a list to its key
  * @param lease the lease that every key is attached to

@@ -22,7 +22,10 @@ final class MemberClients implements AutoCloseable {
 
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The most clients to open for one member, since each keeps a thread until the run ends. */
+    /**
+     * The most clients to open for one member. A member gets a new client whenever its current
+     * client fails over to another member. Each client keeps a thread until the run ends.
+     */
     static final int CLIENTS_MAX = 32;
 
     /** The current client for one member, and whether that member has failed recently. */
@@ -54,10 +57,11 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces this member's client if it has failed over to another member, because it would
-         * keep reading from that other member. A client starts with only this member's address, so
-         * its first response carries this member's id. A later response with another id shows a
-         * failover.
+         * Opens a new client for this member if the current client has failed over to another
+         * member. Otherwise reads meant for this member would keep going to the other member.
+         *
+         * <p>A new client knows only this member's address, so its first response carries this
+         * member's id. A later response with a different id shows a failover.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered
@@ -105,9 +109,10 @@ final class MemberClients implements AutoCloseable {
     }
 
     /**
-     * Picks the first member that has not failed recently, in round-robin order.
+     * Picks the first member that has not failed recently, in round-robin order. If all members
+     * have failed recently, picks the member at {@code start}.
      *
-     * @param start the index of the first member to try. That member is picked if all have failed
+     * @param start the index of the first member to try
      */
     Member pick(int start) {
         for (int i = 0; i < members.size(); i++) {

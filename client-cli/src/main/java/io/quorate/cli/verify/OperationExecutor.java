@@ -81,8 +81,8 @@ final class OperationExecutor {
     }
 
     /**
-     * Decodes a value as UTF-8. No run writes invalid UTF-8, so such a value becomes a placeholder
-     * text that the checkers reject.
+     * Decodes a value as UTF-8. The workloads write only valid UTF-8, so an invalid value must be
+     * corrupt. Such a value is returned as a placeholder text, which the checkers reject.
      */
     static String text(Bytes bytes) {
         return bytes.text().orElseGet(() -> "bytes-" + bytes.toString().replace(' ', '-'));

@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Generates the requests of one client from a seed: reads and writes of a few keys ("registers"),
- * and appends to lists and reads of them, alone and in transactions. No two writes of a run store
- * the same value, so each response shows which write it saw. Owned by one thread.
+ * Generates the requests of one client from a seed. The requests read and write a few keys
+ * ("registers"), and read and append to lists. List operations run both alone and in transactions.
+ * No two writes of a run store the same value, so a value that is read identifies the write that
+ * stored it. Owned by one thread.
  */
 final class OperationGenerator {
 

@@ -36,8 +36,9 @@ import java.util.stream.IntStream;
 
 /**
  * A workload whose clients write, read and list the keys of a partitioned keyspace, while a watch
- * follows the changes. Each partition has its own history, which the usual checkers verify. A range
- * read is recorded in the history of every partition. Thread-safe.
+ * follows the changes. The operations on each partition are recorded as a separate history, which
+ * the checkers verify on its own. A range read spans all partitions, so it is recorded in every
+ * history. Thread-safe.
  */
 public final class PartitionWorkload implements AutoCloseable {
 
@@ -74,9 +75,9 @@ public final class PartitionWorkload implements AutoCloseable {
     }
 
     /**
-     * Creates a workload client, and returns a task that runs one of its operations. A single
-     * thread must call that task in a loop. {@code number} identifies the client, and must be above
-     * 0.
+     * Creates a workload client, and returns a task that runs one operation of that client per
+     * call. A single thread must call the task in a loop. {@code number} identifies the client, and
+     * must be positive.
      */
     public Runnable newClient(int number, SplittableRandom random) {
         return new Client(number, random)::step;

@@ -180,7 +180,7 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     /**
      * The keys and values that one member stores; empty if the member does not answer. The read
      * uses eventual consistency, so that it goes only to that member's replica. At any other level,
-     * the client library would route the read to whichever member handled its last write.
+     * the client library would route the read to the member that handled the client's last write.
      */
     private static Optional<Map<String, List<String>>> contentOf(KvClient member) {
         try {

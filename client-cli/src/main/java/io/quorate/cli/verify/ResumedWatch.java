@@ -38,8 +38,8 @@ final class ResumedWatch implements AutoCloseable {
     private static final Duration CATCH_UP = Duration.ofSeconds(30);
 
     /**
-     * The watch is closed and resumed after this many revisions. That often happens in the middle
-     * of a server response that carries several revisions.
+     * The watch is closed and resumed after this many revisions. One server response can carry
+     * several revisions, so this often tests resuming from the middle of a response.
      */
     private static final int REVISIONS_PER_WATCH = 37;
 

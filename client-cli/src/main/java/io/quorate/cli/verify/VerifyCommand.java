@@ -275,7 +275,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         }
         var unread = all.stream().flatMap(rounds -> rounds.unread().stream()).distinct();
         unread.forEach(address -> printNote(address + " did not answer the last reads."));
-        // Throw the error of a round that failed to start, unless a violation was found.
+        // If the test of a keyspace ended with an exception, throw that exception now. But if a
+        // violation was found, its exit code takes precedence.
         if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
         return code;
     }
@@ -359,8 +360,9 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Saves the history, and returns whether that worked. A run that did not pass is saved even
-     * without {@code --history}, because the next run may not find the same fault.
+     * Saves the recorded operations to a file, and returns whether that worked. The operations of a
+     * run that did not pass are saved even without {@code --history}, in a temporary file, because
+     * the next run may not find the same fault.
      */
     private boolean saveHistory(String keyspace, History seen) {
         String record = "the record of all answers ";

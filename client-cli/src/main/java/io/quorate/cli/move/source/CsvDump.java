@@ -34,7 +34,10 @@ final class CsvDump {
     private static final List<String> KNOWN =
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms");
 
-    /** Column names that suggest an expiry. They are refused, so that no TTL is silently lost. */
+    /**
+     * Matches unsupported column names that suggest an expiry. A table with such a column is
+     * refused, because ignoring the column would silently drop the keys' TTLs.
+     */
     private static final Pattern EXPIRY =
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
@@ -197,8 +200,9 @@ final class CsvDump {
     }
 
     /**
-     * Appends an empty line to the text. The CSV parser returns that line as the last row, unless
-     * an unclosed quote has swallowed it.
+     * Appends an empty line to the text, to detect an unclosed quote. Normally the CSV parser
+     * returns that empty line as the last row. If the last row is not empty, an unclosed quote has
+     * swallowed the line.
      */
     private static final class EmptyLastLine extends FilterReader {
 

@@ -25,9 +25,9 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the line detected as the header may really be a data row. That is possible only if
-     * the format makes the header optional. The header is then in doubt if a line above it looks
-     * like a key and a value, that is, has at least two non-blank cells.
+     * Whether the line detected as the header may really be a data row. True if the format allows a
+     * file without a header (--format csv or tsv), and an earlier line already looks like data. A
+     * line looks like data if it has at least two non-blank cells, as a key and a value would.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

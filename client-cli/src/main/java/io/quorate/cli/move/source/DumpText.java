@@ -34,7 +34,7 @@ final class DumpText {
         charset = charset(magic);
     }
 
-    /** A description of the file's format, if it is recognized as one that is not text. */
+    /** The file's format and advice for the user, if the file is in a known binary format. */
     Optional<String> otherFormat() {
         return UnsupportedFormat.describe(magic);
     }

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * A running etcd with its revisions, events and leases. Each method may throw a {@link
- * MoveException}: with {@code CANNOT_RESUME} if etcd has compacted what is asked for.
+ * Reads the revisions, watch events and leases of a running etcd. Each method may throw a {@link
+ * MoveException}. Its reason is {@code CANNOT_RESUME} if etcd has compacted a requested revision.
  */
 public final class EtcdHistory implements AutoCloseable {
 
@@ -171,8 +171,8 @@ public final class EtcdHistory implements AutoCloseable {
     }
 
     /**
-     * A watch of etcd's changes. It gives each event its position within its revision, even if a
-     * revision's events span several responses.
+     * A watch of etcd's changes. The events of each revision are numbered from 0, even if etcd
+     * splits that revision across several responses.
      */
     public final class Events implements AutoCloseable {
         private final SourceWatch watch;

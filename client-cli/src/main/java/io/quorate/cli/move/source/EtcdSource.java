@@ -82,9 +82,10 @@ public final class EtcdSource implements Source {
     }
 
     /**
-     * Whether this etcd has the keys that an earlier run copied, judged by rereading them and
-     * comparing checksums. The cluster id cannot identify the source: every etcd with the default
-     * name and peer URL has the same id.
+     * Whether this etcd is the source that an earlier run of the import copied from. Rereads the
+     * keys that were already copied, and compares their checksum with the checkpoint's. etcd's
+     * cluster id cannot identify the source: every etcd with the default name and peer URL has the
+     * same id.
      */
     private boolean hasKeysUpTo(Position done, Bytes prefix) {
         if (done.checksum().isEmpty()) return etcd.get(done.lastKey(), done.revision()).isPresent();

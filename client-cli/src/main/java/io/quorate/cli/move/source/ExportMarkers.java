@@ -18,7 +18,10 @@ public final class ExportMarkers {
 
     public static final int FORMAT = 1;
 
-    /** The JSON field that marks an export line whose key has a further value on the next line. */
+    /**
+     * The JSON field that marks a line of an export when the next line has another value of the
+     * same key.
+     */
     public static final String MORE_VALUES = "more_values";
 
     /**
@@ -75,7 +78,7 @@ public final class ExportMarkers {
         partitionsHeld.computeIfAbsent(keyspace, _ -> new TreeSet<>()).add(line.count(PARTITION));
     }
 
-    /** Names each keyspace of which the dump has only some partitions. */
+    /** A warning for each partitioned keyspace that has partitions missing from the dump. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         partitionsHeld.forEach((keyspace, held) -> {

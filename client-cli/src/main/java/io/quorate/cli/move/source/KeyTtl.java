@@ -4,7 +4,10 @@ public sealed interface KeyTtl {
 
     KeyTtl ENDLESS = new Endless();
 
-    /** The key's lease as the import's source names it; empty if none. Keys may share a lease. */
+    /**
+     * The name of the key's lease in the import's source; empty if the key has no lease. Keys may
+     * share a lease.
+     */
     String lease();
 
     /** The key has no time to live. */

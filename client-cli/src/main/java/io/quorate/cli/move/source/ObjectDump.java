@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the dumps that have an object for each key: those of Quorate, etcd and Consul. The objects
- * may follow each other or be in arrays, so that a dump may have been processed by jq.
+ * Reads the JSON dumps of Quorate, etcd and Consul, which have one object for each key. Both a
+ * plain sequence of objects and arrays of objects are accepted, so that a dump still works after
+ * being filtered through jq.
  */
 final class ObjectDump {
 
@@ -41,7 +42,10 @@ final class ObjectDump {
     private final Entry.Sink sink;
     private final ExportMarkers frame = new ExportMarkers();
 
-    /** Each key's Consul namespace. The map fits in memory, as Consul keeps all keys in memory. */
+    /**
+     * Each key's Consul namespace. This map should fit in memory, because Consul itself holds all
+     * these keys in memory.
+     */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
     /** The current key's values read so far. A quorum keyspace's export has one line per value. */

@@ -15,8 +15,9 @@ import java.nio.charset.CoderResult;
 import java.util.regex.Pattern;
 
 /**
- * Decodes UTF-8, and maps each invalid byte to a lone surrogate, as Python's "surrogateescape"
- * does. redis-cli writes binary values into its JSON unescaped.
+ * Decodes the JSON of redis-cli, which contains binary values unescaped and so may not be valid
+ * UTF-8. Each invalid byte becomes a lone surrogate, from which the byte can be recovered, as with
+ * Python's "surrogateescape".
  */
 final class RawBytesDecoder extends CharsetDecoder {
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
-/** Where an import gets its keys. It gives the same keys in the same order each time. */
+/** The source of an import's keys. Every read must return the same keys in the same order. */
 public interface Source extends Closeable {
 
     /**

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** One watch at etcd. gRPC's threads queue its responses, and one other thread takes them. */
+/** A watch stream from etcd. gRPC's threads queue the responses for one consumer thread. */
 final class SourceWatch extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
 
     /** Above this size of the queue, no more responses are requested. */

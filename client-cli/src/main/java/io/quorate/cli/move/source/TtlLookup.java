@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks a running store for the time to live of keys. Keys can be read at a past revision, but
- * leases only as they are now. Several threads call it at once.
+ * Asks a running store for the remaining time to live (TTL) of keys that are being copied. The keys
+ * are read at a past revision, but a store reports only the current state of a lease, so a key's
+ * lease may have ended since. Implementations must be thread-safe.
  */
 public interface TtlLookup {
 
@@ -21,8 +22,8 @@ public interface TtlLookup {
     Optional<KeyValue> latest(Bytes key);
 
     /**
-     * The time to live to give a key if the source store cannot find the key's lease. By default,
-     * such a key counts as expired.
+     * The time to live for a key whose lease the source store does not find. The lease has either
+     * expired or is hidden from this user. By default, the key counts as expired.
      */
     default KeyTtl ofHiddenLease(long lease) {
         return new KeyTtl.Left(0, "");
