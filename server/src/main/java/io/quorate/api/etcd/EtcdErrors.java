@@ -80,7 +80,8 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
             Status status,
             Metadata trailers) {
         if (status.isOk()) return status;
-        // The member that forwarded this call was removed. Its client may go on at another one.
+        // The member that forwarded this call was removed from the cluster. Return the error that
+        // makes the client try another member.
         if (AccessErrors.isNotMember(status)) return EtcdAvailability.turnedAway().getStatus();
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
@@ -95,9 +96,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // etcd's clients never reopen a stream that failed with "no leader", so report a timeout
-        // instead. Keep "no leader" only if the client asked for it with the require-leader header.
-        // Even then, report a timeout if this member is shutting down, was removed or has lost its
-        // disk.
+        // instead. Keep "no leader" only if the client set the require-leader header and this
+        // member is not leaving. A member is leaving if it is shutting down, was removed or has
+        // lost its disk.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;

@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 public final class EtcdGroup {
 
     /**
-     * @param serves whether the replica accepts calls, which it may not while it is being moved to
-     *     another member
+     * @param serves whether the replica accepts calls. This can be false while the replica is being
+     *     moved to another member
      * @param leaderlessNanos for how long the replica has had no leader; 0 if it has one
      */
     public record Replica(
@@ -121,19 +121,20 @@ public final class EtcdGroup {
 
     /**
      * Whether this node seems cut off from the network: it is not the leader, and has heard from no
-     * other member for 1.25 times {@link #electionNanos()}, although each member pings it once a
-     * second. Unlike {@link #hasLostLeader}, this check is not triggered by an election, and not
-     * delayed by a busy machine.
+     * other member for 1.25 times {@link #electionNanos()}. Members ping each other once a second,
+     * so such silence is abnormal. Unlike {@link #hasLostLeader}, this check is not triggered by an
+     * election, and not delayed by a busy machine.
      */
     boolean isCutOff() {
         return membership.silenceNanos().getAsLong() >= electionNanos * 5 / 4 && !engine.leads();
     }
 
     /**
-     * The error for a call while this replica has no leader. At first it is a retryable error that
-     * sends the client to another member. It becomes "no leader" only once the leader has been
-     * missing for so long that watches fail too. The delay matters because, on "no leader", etcd's
-     * Go client stops renewing the leases of a caller that set the require-leader header.
+     * The error for a call while this replica has no leader. At first, the error is retryable and
+     * sends the client to another member. The error becomes "no leader" only once the leader has
+     * been missing for so long that watches fail too. Reporting "no leader" earlier could cost
+     * clients their leases: on that error, etcd's Go client stops renewing leases if its caller set
+     * the require-leader header.
      */
     StatusRuntimeException leaderlessError() {
         return leaderlessNanos() < WatchLimits.defaults().leaderlessNanos()

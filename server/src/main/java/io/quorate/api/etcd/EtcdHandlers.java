@@ -180,8 +180,8 @@ final class EtcdHandlers {
     }
 
     /**
-     * Registers a unary method that reads or writes keys. Each call first waits until this member
-     * may serve it: see {@link ReplicaWaits#isAdmitted}.
+     * Registers a unary method that reads or writes keys. If this member has just started, each
+     * call first waits for the member to catch up: see {@link ReplicaWaits#isAdmitted}.
      */
     private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {

@@ -50,20 +50,21 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Whether the call is known to use the default keyspace without identifying its user. That is
-     * so if the call names no keyspace, and no user has a home keyspace (one that the user's etcd
-     * calls go to by default).
+     * Whether the call certainly uses the default keyspace, whoever its user is. That is so if the
+     * call names no keyspace, and no user has a home keyspace. A user's home keyspace serves those
+     * of the user's etcd calls that name no keyspace.
      */
     boolean isOfDefault(EtcdCaller caller) {
         return caller.named().isEmpty() && !access.hasHomes();
     }
 
     /**
-     * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for it. For a stream
-     * with the require-leader header, also waits for a leader to be elected, and fails with "no
-     * leader" if that takes too long. A stream that is forwarded to another member can get that
-     * error only from this wait: if the other member reports "no leader", {@link ResumableStream}
-     * substitutes an error that makes the client reopen the stream.
+     * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for that keyspace.
+     *
+     * <p>For a stream with the require-leader header, also waits for a leader to be elected, and
+     * fails with "no leader" if that takes too long. For a stream that is forwarded to another
+     * member, this wait is the only source of that error. If the other member reports "no leader",
+     * {@link ResumableStream} substitutes an error that makes the client reopen the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -80,9 +81,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Selects the caller's keyspace. That needs the leader of the consensus group that stores the
-     * users, to confirm the caller's permissions. Retries while that group has no leader, because
-     * an election there must not end a stream.
+     * Selects the caller's keyspace, and retries while the consensus group that stores the users
+     * has no leader. That leader is needed to confirm the caller's permissions, but an election in
+     * its group must not end a stream.
      */
     private CompletableFuture<SelectedKeyspace> selectDespiteElection(
             EtcdCaller caller, long startNanos) {
@@ -156,8 +157,8 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * The keyspace that a health check asks about. On a port dedicated to one keyspace the check
-     * needs no credential. Because anybody can make that check, its "not found" error omits the
+     * The keyspace that a health check asks about. On a port dedicated to one keyspace, anybody can
+     * make a health check without a credential. So the "not found" error does not reveal the
      * keyspace's name.
      */
     CompletableFuture<SelectedKeyspace> ofHealthCheck(EtcdCaller caller) {

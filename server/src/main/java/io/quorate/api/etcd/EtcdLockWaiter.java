@@ -10,18 +10,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One call of etcd's Lock or Campaign, which joins a lock's queue and waits until it is first. As
- * in etcd, a call that fails or is canceled leaves the queue. Runs on the event loop.
+ * One call of etcd's Lock or Campaign. The call adds an entry to the lock's queue, and waits until
+ * that entry is first. As in etcd, a call that fails or is canceled removes its entry. Runs on the
+ * event loop.
  *
- * <p>All calls with the same lease share one queue entry. A client may repeat its call at any
- * member while the earlier one is still joining or leaving. Three rules keep one call from removing
- * an entry with which another holds the lock:
+ * <p>All calls with the same lease share one queue entry. A client can retry at any member while
+ * its earlier call is still joining or leaving the queue. The earlier call must not remove the
+ * entry once the retry holds the lock. Three rules ensure that:
  *
  * <ol>
- *   <li>A call joins by writing the entry, and removes it only if nobody has written it since.
- *   <li>A call that joins with an entry which is first in the queue already never removes it.
- *   <li>If another call has written the entry last, this call writes it again before it reports the
- *       lock as held.
+ *   <li>A call joins by writing the entry. The call removes the entry only if no other call has
+ *       written the entry since.
+ *   <li>If the entry already exists and is first in the queue when a call joins, that call never
+ *       removes the entry.
+ *   <li>Before a call reports the lock as held, it writes the entry again if the last write came
+ *       from another call.
  * </ol>
  */
 final class EtcdLockWaiter {
@@ -30,9 +33,10 @@ final class EtcdLockWaiter {
     private static final long WAIT_MILLIS = 3_000;
 
     /**
-     * One request for a lock. It adds the lock's name and the lease to {@code step}, which joins
-     * the queue or waits with an entry. A leader of release 0.4.0 leaves the response's mod
-     * revisions 0.
+     * Sends one lock or campaign request. {@code step} is a partial request, which either joins the
+     * queue or waits for an existing entry to become first. The implementation adds the lock's name
+     * and the lease. If the group's leader runs release 0.4.0, the mod revisions in the response
+     * are 0.
      */
     interface Attempt {
         CompletableFuture<LockResponse> make(EtcdCall caller, LockRequest step);
@@ -50,10 +54,10 @@ final class EtcdLockWaiter {
     /** The request that takes this call out of the queue; empty if the entry has to stay. */
     private Optional<UnlockRequest> removal = Optional.empty();
 
-    /** The last request to join the queue. It completes when its response has been handled. */
+    /** The latest request to join the queue. Completes once its response has been handled. */
     private CompletableFuture<?> joining = CompletableFuture.completedFuture(null);
 
-    /** The mod revision with which this call has last written the entry. */
+    /** The revision of this call's latest write to the queue entry. */
     private long written;
 
     /** The create revision of the entry that this call has seen at the queue's head; else 0. */
@@ -80,8 +84,9 @@ final class EtcdLockWaiter {
     }
 
     /**
-     * Joins the queue, without waiting there. That request is not canceled if the caller leaves, so
-     * that this member learns which entry it has written, and can remove it.
+     * Adds this call's entry to the queue, without waiting for the lock. The request continues even
+     * if the client cancels the call, because this member needs the response to remove the entry
+     * again.
      */
     private void join() {
         var step = LockRequest.newBuilder().setTakesOver(true).setWaitMs(1).build();
@@ -112,7 +117,8 @@ final class EtcdLockWaiter {
         if (!place.getHeld()) {
             await(attempt.make(call, waitingWith(created)));
         } else if (place.getHeldModRevision() == written || created == seenFirst) {
-            // The caller holds the lock even if this member fails to apply the write that says so.
+            // Wait until this member has applied the response's revision. Report success even if
+            // that wait fails, because the caller already holds the lock.
             var applied = call.waits().applied(place.getHeader());
             var _ = applied.whenComplete((_, _) -> acquired.complete(place));
         } else {

@@ -147,8 +147,8 @@ final class EtcdLocks {
     }
 
     /**
-     * Sends the callers that wait for locks to other members, because this one stops. Completes
-     * when their calls have left the queues.
+     * Fails all calls that wait for a lock, because this member is stopping. The error makes their
+     * clients retry at another member. Completes when these calls have left the locks' queues.
      */
     CompletableFuture<Void> stop() {
         isStopping = true;

@@ -92,7 +92,10 @@ public final class EtcdMethods {
                         && MAINTAIN_REPLICA.contains(method.getBareMethodName()));
     }
 
-    /** What a call of this method needs, by which {@link Router#routeEtcd} decides its route. */
+    /**
+     * Whether a call of this method needs the group's leader, any replica, or neither. {@link
+     * Router#routeEtcd} uses the answer to route the call.
+     */
     static EtcdNeed need(MethodDescriptor<?, ?> method) {
         if (!isForwardable(method)) return EtcdNeed.NOTHING;
         return OF_LOCK_QUEUE.contains(method.getBareMethodName())

@@ -33,8 +33,8 @@ final class EtcdRanges {
     private static final int KEY_OVERHEAD_BYTES = 40;
 
     /**
-     * A large range response keeps key-value pairs below this size in serialized form, to save
-     * heap. For larger pairs, that would save hardly any.
+     * To save heap, a large range response stores its key-value pairs in serialized form if their
+     * average size is below this value. Serializing larger pairs would save hardly any heap.
      */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 
@@ -83,9 +83,9 @@ final class EtcdRanges {
     }
 
     /**
-     * Completes {@code room} once the node's response budget, or the keyspace's share of it, has
-     * room for the response. Static, so that the queued callback does not keep the pages of an
-     * ended call in memory.
+     * Completes {@code room} once there is memory for the response. The memory can come from the
+     * node's budget for unread responses, or from the keyspace's share of that budget. This method
+     * is static, so that the queued callback does not keep the pages of an ended call in memory.
      */
     private static void completeWithRoom(
             ResponseBudget node, ResponseBudget share, long bytes, CompletableFuture<Void> room) {
@@ -160,17 +160,17 @@ final class EtcdRanges {
         private boolean takeTurn() {
             turn = Optional.of(turns.add(call.node().keyspace().id(), call.meter().responses()));
             call.onEnd(() -> awaited.completeExceptionally(Status.CANCELLED.asRuntimeException()));
-            // Multi-page reads run one at a time. While this one runs, exempt it from its
-            // keyspace's memory budget for responses. If it waited for that budget, it would block
-            // the multi-page reads of all other keyspaces.
+            // Multi-page reads run one at a time. Exempt the running read from its keyspace's
+            // memory budget for responses. If the read waited for that budget, it would block the
+            // multi-page reads of all other keyspaces.
             awaited = turn.get().begun.thenRun(() -> call.meter().setAdmitted(true));
             isQueued = !awaited.isDone();
             return !isQueued;
         }
 
         /**
-         * Completes when the response fits into the node's response budget, or into the part of
-         * that budget which is guaranteed to the keyspace.
+         * Completes when the response fits into the node's memory budget for unread responses, or
+         * into the part of that budget which is guaranteed to the keyspace.
          */
         CompletableFuture<Void> awaitRoom() {
             awaited = new CompletableFuture<>();
@@ -221,8 +221,8 @@ final class EtcdRanges {
         }
 
         /**
-         * Reads all pages. Multi-page reads run one at a time, so this one may have to queue. It
-         * then starts over from the first page once it may run.
+         * Reads all pages. Multi-page reads run one at a time, so this read sometimes has to wait
+         * for others. After such a wait, the read starts over from the first page.
          */
         CompletableFuture<Void> gather() {
             return readPages()

@@ -263,8 +263,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * On a permanent error, cancels only this watch. On any other, fails the whole stream. etcd
-     * clients treat a canceled watch as final, but resume a broken stream at another member.
+     * Handles the end of the underlying watch. A permanent error cancels only this watch, because
+     * etcd clients treat a canceled watch as final. Any other error fails the whole stream, because
+     * clients resume a broken stream at another member.
      */
     @Override
     public void ended(Optional<StatusRuntimeException> failure) {
@@ -292,7 +293,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                 if (isCreated) stream.fail(EtcdError.TIMED_OUT.exception());
                 else refuse(stream.unauthenticated().status());
             }
-            // At the limit on watches, refuse only this one, and keep the stream's others.
+            // If there are too many watches, refuse only this watch, and keep the stream open.
             case OVERLOADED -> {
                 if (GrpcErrors.isTooManyWatches(why.getStatus()))
                     refuse(EtcdError.TOO_MANY_REQUESTS.status());

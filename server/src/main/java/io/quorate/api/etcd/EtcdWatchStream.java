@@ -226,7 +226,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return fragmentsOf.map(watches::get).orElse(watch);
     }
 
-    /** Whether a watch may take more events now. If not, it is woken later, to ask again. */
+    /** Whether a watch may take more events now. A watch that must wait is woken later. */
     boolean mayRead(EtcdWatch watch) {
         if (nextToSend(watch).equals(watch)) return partial.mayRead(watch, () -> isReady(watch));
         blocked.add(watch);
@@ -255,8 +255,9 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /**
      * Whether this stream's watches stay open while there is no leader. As in etcd, they do unless
-     * the client set the require-leader header. But a forwarded stream never waits: this replica
-     * may be cut off, while the member that the client has called reaches the group's leader.
+     * the client set the require-leader header. The watches of a forwarded stream never stay open.
+     * The reason is that this replica could be cut off from the leader, while the forwarding member
+     * can still reach the leader.
      */
     boolean waitsForLeader() {
         return !needsLeader && call.client().port() == Port.CLIENTS && node.group().mayGetLeader();

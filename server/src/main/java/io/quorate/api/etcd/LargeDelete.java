@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Deletes a range that is too large for an ordinary delete. It first tries one bulk delete, which
- * is atomic too but has higher limits. If the range exceeds those too, or disk space is short, it
- * deletes the range in parts, each with its own revision. Runs on the event loop.
+ * Deletes a range that is too large for an ordinary delete. First tries a bulk delete, which is
+ * also atomic but has higher size limits. If the range exceeds even those limits, or disk space is
+ * short, deletes the range in parts, each with its own revision. Runs on the event loop.
  */
 final class LargeDelete {
 

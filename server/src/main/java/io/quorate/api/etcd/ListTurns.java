@@ -10,9 +10,11 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs multi-page range reads ("lists") one at a time: round-robin across keyspaces, and in arrival
- * order within a keyspace. A keyspace is skipped while its share of the response budget is full, as
- * when its clients do not read their responses. Runs on the event loop.
+ * A queue that runs multi-page range reads ("lists") one at a time. Keyspaces take turns, and each
+ * keyspace's reads run in arrival order. Runs on the event loop.
+ *
+ * <p>The node limits the memory for responses that clients have not read yet. A keyspace that has
+ * used up its share of that memory is skipped until memory is free again.
  */
 final class ListTurns {
 

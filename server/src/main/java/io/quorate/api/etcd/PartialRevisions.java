@@ -13,11 +13,17 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Limits the memory that a node's etcd watches use to buffer events. A watch buffers a revision's
- * events until all of them have arrived. Over the limit, all watches pause except the one that has
- * been buffering longest, so that it can finish its revision and free its buffer. That watch
- * continues even if its client reads nothing; its unread responses then count against the memory
- * budget for responses. The watches of a group that has buffered little also continue, until the
- * node's total reaches twice the limit. Used on the event loop.
+ * events until all of them have arrived. Used on the event loop.
+ *
+ * <p>When the limit is exceeded, watches pause, with two exceptions:
+ *
+ * <ul>
+ *   <li>The watch that has been buffering longest continues, so that it can finish its revision and
+ *       free its buffer. This watch continues even if its client reads nothing. Its unread
+ *       responses then count against the memory budget for responses.
+ *   <li>The watches of a consensus group that has buffered little continue, until the node's total
+ *       reaches twice the limit.
+ * </ul>
  */
 final class PartialRevisions {
 

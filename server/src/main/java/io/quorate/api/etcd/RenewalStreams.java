@@ -23,8 +23,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Closes lease keep-alive streams that this member cannot serve, early enough for clients to renew
- * their leases elsewhere. etcd clients switch members only when their stream ends, and would not
- * notice a partitioned member, because it still answers their pings. Runs on the event loop.
+ * their leases elsewhere. etcd clients switch members only when their stream ends. A client does
+ * not notice that its member is cut off from the cluster, because the member still answers the
+ * client's pings. Runs on the event loop.
  */
 final class RenewalStreams {
 

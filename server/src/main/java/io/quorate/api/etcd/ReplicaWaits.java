@@ -35,8 +35,9 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Waits until this member has applied a write, and returns its header. etcd does the same, and
-     * its clients rely on that when they watch or read at the same member next.
+     * Waits until this member has applied a write, and returns the header for the write's response.
+     * etcd waits in the same way. Its clients rely on seeing the write in their next read or watch
+     * at the same member.
      */
     CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
         long revision = ofWrite.getRevision();
@@ -50,8 +51,8 @@ record ReplicaWaits(EtcdCall call) {
      * wait fails, as during an election or when this node lags. The write stays committed.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // If this node has no replica, or no longer, do not wait: the client's next calls are
-        // forwarded to the leader, which has the write.
+        // Do not wait if this node has no replica, or its replica has stopped serving. The client's
+        // next calls are then forwarded to the leader, which has the write.
         if (node().revision() >= revision || !node().isLocal() || !node().group().serves())
             return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
@@ -69,8 +70,9 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Completes when this member may serve keys to the client. A member without a replica serves
-     * none of its own, and need not wait.
+     * Completes when this member may serve keys to the client. After a start, the member's replica
+     * first has to catch up. A member without a replica does not wait, because the keys come from
+     * another member.
      */
     CompletableFuture<Void> isAdmitted() {
         if (!node().isLocal() || isAdmittedNow()) return completedFuture(null);

@@ -13,9 +13,11 @@ import io.quorate.v1.ErrorReason;
 
 /**
  * Chooses the error with which a stream ends, because the error decides whether etcd clients resume
- * the stream. They should resume if the serving replica has moved or died. They must not if the
- * user's default ("home") keyspace has changed, because the stream would resume in a different
- * keyspace. Runs on the event loop.
+ * the stream. Runs on the event loop.
+ *
+ * <p>A client should resume if the serving replica has moved or died. A client must not resume if
+ * its user's home keyspace has changed. The home keyspace serves the user's calls that name no
+ * keyspace, so the stream would resume in a different keyspace.
  */
 final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -48,9 +50,10 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
             super.close(resumable, details);
             return;
         }
-        // Check whether the user's default ("home") keyspace has changed. First catch up with the
-        // consensus group that stores the users: the group that served this stream may have learned
-        // of the change before this node did.
+        // The call named no keyspace, so it went to its user's default ("home") keyspace. If the
+        // user now has a different home keyspace, deny access so that the client does not resume
+        // there. Update this node's copy of the users before checking. That copy can be stale even
+        // if the stream's replica already knows of the change.
         access.sync()
                 .catchUp(_ -> {
                     if (isCancelled()) return;

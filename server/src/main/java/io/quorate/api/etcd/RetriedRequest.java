@@ -34,8 +34,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * One request to Quorate's API on behalf of an etcd client. This class knows how long each attempt
- * may take, and after which failures another one is safe. It reads responses until the call ends or
+ * One request to Quorate's API on behalf of an etcd client. This class sets each attempt's timeout,
+ * and decides after which failures a retry is safe. It reads responses until the call ends or
  * {@code goesOn} returns false, and completes with the last response. Runs on the event loop.
  */
 final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
@@ -208,9 +208,10 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this request is about a key that is already in the lock's queue. As in etcd, such a
-     * request is retried without a time limit while the cluster elects a leader. So is the removal
-     * of a failed call's key, which would otherwise take the lock for nobody.
+     * Whether this request waits for, or removes, a key that is already in a lock's queue. Such a
+     * request is retried without a time limit while the cluster elects a leader. For a waiting
+     * request, etcd does the same. A removal must not give up either: the key of a failed call
+     * would stay in the queue, and acquire a lock that no client is waiting for.
      */
     private boolean isQueuedForLock() {
         return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
@@ -228,10 +229,14 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether to retry after this failure. A write that was refused for overload is not retried,
-     * because its client may have given up. The exception is a write whose key is locked by a
-     * transaction across groups: that write is also refused as OVERLOADED, but is retried. So is
-     * the removal of a failed call from a lock's queue, which no client would repeat.
+     * Whether to retry after this failure. A write that was refused as OVERLOADED is usually not
+     * retried, because its client may have given up. There are two exceptions:
+     *
+     * <ul>
+     *   <li>The write was refused only because a cross-group transaction has locked its key.
+     *   <li>The write removes a failed call's key from a lock's queue. No client would retry that
+     *       removal.
+     * </ul>
      */
     private boolean isTransient(ErrorDetail detail) {
         if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();

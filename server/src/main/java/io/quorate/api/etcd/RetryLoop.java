@@ -27,8 +27,8 @@ final class RetryLoop<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     /**
-     * @param attempt may throw a gRPC error, which counts as its failure
-     * @param retries whether to try again after a failure. It should ask {@link #hasTime}
+     * @param attempt makes one attempt. If it throws a gRPC error, that attempt has failed
+     * @param retries whether to try again after a failure. It should check {@link #hasTime}
      */
     RetryLoop(
             EventLoop loop,

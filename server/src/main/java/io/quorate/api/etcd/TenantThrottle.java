@@ -10,12 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Delays a tenant's large calls while they slow down other tenants. Runs on the event loop.
+ * Delays a tenant's large calls while they slow down other tenants. A tenant is a non-default
+ * keyspace with its clients. Runs on the event loop.
  *
- * <p>The same rate limit, in bytes of large messages per second, applies to each tenant. There is
- * no limit until a tenant without large messages of its own sees a call take much longer than
- * usual. Each such slow call cuts the limit to a fraction of the current throughput, and the limit
- * then grows back. So a node with enough capacity for all tenants throttles none.
+ * <p>At first there is no rate limit. Throttling starts when a call takes much longer than usual,
+ * although that call's tenant has no large messages of its own. Each such slow call cuts the rate
+ * limit to a fraction of the current throughput, and the limit then grows back. So a node with
+ * enough capacity throttles no tenant.
+ *
+ * <p>The limit is in bytes of large messages per second, and has the same value for each tenant.
  */
 final class TenantThrottle {
 
@@ -123,7 +126,7 @@ final class TenantThrottle {
             return true;
         }
 
-        /** An admitted call has ended, or was cancelled while it waited. */
+        /** Reports that a call has ended, or was cancelled while it was queued. */
         void ended(Runnable call) {
             waiting.remove(call);
             running = running.filter(current -> !current.equals(call));

@@ -33,10 +33,11 @@ import java.util.function.Supplier;
  * Forwards one client's messages to the leader. Relays the leader's responses and refusals back
  * unchanged. Each side is read only as fast as the other takes messages. Runs on the event loop.
  *
- * <p>Responses count against this node's response memory budget. A large unary response is not read
- * from the leader until the budget has room. A stream's responses cannot be held back that way,
- * because the leader sends up to a full flow-control window in advance. So a read-only stream is
- * ended when the budget runs low, and its client resumes it.
+ * <p>This node has a memory budget for responses that clients have not read yet, and relayed
+ * responses count against that budget. A large unary response is not read from the leader until the
+ * budget has room. A stream's responses cannot be held back that way, because the leader sends up
+ * to a full flow-control window in advance. So when the budget runs low, this node ends a read-only
+ * stream, and the client resumes the stream.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -50,9 +51,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long STALL_MILLIS_MAX = 500;
 
     /**
-     * How long a large response may wait for room in the response budget. The wait is limited
-     * because the start of the response is already buffered here, so waiting responses alone could
-     * exhaust the budget.
+     * How long a large response may wait for room in the node's memory budget for responses. The
+     * wait is limited because the start of the response is already buffered here, so waiting
+     * responses alone could exhaust the budget.
      */
     private static final long ROOM_SECONDS_MAX = 20;
 
@@ -72,15 +73,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private Optional<ScheduledFuture<?>> stallTimer = Optional.empty();
 
     /**
-     * The bytes of the response budget that are reserved for a large response, until the forwarded
-     * call ends.
+     * The memory reserved for a large response, in bytes. It counts against the node's memory
+     * budget for responses until the forwarded call ends.
      */
     private long reservedBytes;
 
     /**
-     * The request of a unary call. It is forwarded only once the client half-closes. If it were
-     * forwarded earlier, gRPC would buffer it until then, and would leak the buffer if the call
-     * were cancelled or refused in between.
+     * The request of a unary call, kept here until the client half-closes. Given the request
+     * earlier, gRPC would only buffer it until the half-close. gRPC would leak that buffer if the
+     * call were cancelled or refused in between.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
@@ -139,8 +140,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Makes this call report a redirect from the replica as "no leader", an error that every client
-     * retries. Redirects are common while replicas are being moved.
+     * Makes this call replace a "not leader" redirect from the target replica with "no leader", an
+     * error that every client retries. Redirects are common while replicas are being moved.
      */
     void hideRedirects() {
         hidesRedirects = true;
@@ -318,10 +319,11 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The error for a forwarded call that the leader has not answered. If a stream of writes has
-     * reached the leader, its unanswered writes may have taken effect. Its gRPC status is then
-     * passed on unchanged, because on a stream, Quorate's own errors mean that no unanswered write
-     * took effect.
+     * The error for a forwarded call that the leader has not answered.
+     *
+     * <p>A stream of writes that has reached the leader ends with its plain gRPC status, because
+     * its unanswered writes may have taken effect. One of Quorate's own errors would be wrong here:
+     * on a stream, those errors promise that no unanswered write took effect.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -46,7 +46,7 @@ public final class Forwarder {
     private static final Set<Metadata.Key<?>> FOR_REPLICAS =
             Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);
 
-    /** How often the routes of the reads that wait at replicas are checked. */
+    /** How often to check whether a forwarded read is waiting for a node that is down. */
     private static final long ROUTE_CHECK_MILLIS = 250;
 
     private final ForwardingChannels channels;
@@ -57,14 +57,18 @@ public final class Forwarder {
     /** The forwarded streams that are open, so that a shutdown can end them in order. */
     private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
 
-    /** The open reads and read-only streams that went to a replica, because this node has none. */
+    /**
+     * The open reads and read-only streams that this node forwarded because it has no replica of
+     * their group.
+     */
     private final Map<ForwardedCall<?, ?>, CallRoute.Replica<?, ?>> reads = new LinkedHashMap<>();
 
     private boolean isCheckingRoutes;
     private boolean isStopping;
 
     /**
-     * {@code isStale} tells whether a route leads to a dead node, though its group has a leader.
+     * @param isStale whether a route's target node seems to be down, while another node leads the
+     *     route's group
      */
     public Forwarder(
             ForwardingChannels channels,
@@ -159,9 +163,10 @@ public final class Forwarder {
     }
 
     /**
-     * Abandons the reads that wait at a frozen or vanished replica, so that they can be repeated at
-     * the group's new leader. The connection's pings would end them only after 20 seconds. A write
-     * waits that long, because its replica may still answer, and it cannot be repeated.
+     * Abandons the reads that were forwarded to a frozen or vanished node, so that they can be
+     * retried at the group's new leader. Otherwise these reads would hang for 20 seconds, until the
+     * connection's pings time out. Writes are not abandoned: a write cannot safely be retried, and
+     * the node might still answer.
      */
     private void checkRoutes() {
         isCheckingRoutes = false;

@@ -72,8 +72,8 @@ public final class ForwardingChannels {
             cached = open(leader);
             open.put(leader.id(), cached);
         }
-        // Skip gRPC's reconnect backoff. It may be left over from an outage that ended before this
-        // member became the leader.
+        // Skip gRPC's reconnect backoff. The backoff could be left over from an outage that ended
+        // before the target became the leader.
         cached.target().channel().resetConnectBackoff();
         return Optional.of(cached.target());
     }

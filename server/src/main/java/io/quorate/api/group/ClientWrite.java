@@ -18,10 +18,13 @@ public record ClientWrite<T>(
         BiFunction<Outcome, ReplicaPosition, T> response) {
 
     /**
-     * The outcome to report to the client. A client may reuse a sequence number for a different
-     * write. If the two writes' checksums also collide, the state machine mistakes the second write
-     * for a retry and returns the first write's outcome. So this method returns a rejection if the
+     * Returns the outcome to report to the client: the given outcome, or a rejection if the given
      * outcome cannot belong to this write.
+     *
+     * <p>The state machine recognizes a retried write by its sequence number and its checksum, and
+     * then returns the cached outcome. A faulty client could reuse a sequence number for a
+     * different write. If the checksums collide too, the state machine returns the earlier write's
+     * outcome for this write.
      */
     public Outcome validate(Outcome outcome) {
         return command instanceof Command.Once once

@@ -6,8 +6,9 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Passes one group's long reads to the node's pool, a few at a time. The others wait here, so that
- * another group's read does not queue behind them. Thread-safe.
+ * Passes one group's long reads to the node's thread pool, a few at a time. The group's remaining
+ * reads wait in this executor, so that they do not delay other groups' reads in the pool.
+ * Thread-safe.
  */
 public final class GroupExecutor implements Executor {
 

@@ -78,10 +78,10 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision may belong to an earlier, deleted keyspace with the same name. Two things
-     * must hold: the revision precedes the current keyspace's creation, and it is at most the
-     * recorded upper bound on the revisions used under this name. No such bound was recorded for a
-     * keyspace deleted before cluster version 10.
+     * Whether a revision may belong to an earlier, deleted keyspace with the same name. Such a
+     * revision precedes the current keyspace's creation. It also does not exceed the bound that the
+     * cluster has recorded for the revisions used under this name. A keyspace that was deleted
+     * before cluster version 10 left no such bound.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
@@ -256,8 +256,8 @@ public record KeyspaceResolver(
 
     /**
      * Looks up a keyspace with a linearizable read. If that read fails, the client is redirected to
-     * the keyspace's last known group. So other groups stay reachable while group 1, which lists
-     * all keyspaces, is down.
+     * the keyspace's last known group. Group 1 stores the list of all keyspaces, and this redirect
+     * keeps the other groups reachable while group 1 is down.
      */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
         Runnable refuse = () -> caller.refused(notHere(name));

@@ -96,9 +96,9 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. One kind of rejection means that an
-     * earlier attempt of the same command was applied, but its result is no longer known. That
-     * error also carries a response header with the revision.
+     * The error for a command that the state machine rejected. A retry is rejected if an earlier
+     * attempt was applied but its result is no longer cached. In that case the error also carries a
+     * response header with the revision, because the write did take effect.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection);

@@ -80,7 +80,8 @@ public final class GrpcServers {
 
     /**
      * The limit on open calls on one client connection. HTTP/2 makes further calls wait. Members'
-     * connections have no limit, because a follower forwards all its clients' calls over just one.
+     * connections have no limit, because a follower forwards all its clients' calls over a single
+     * connection.
      */
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
@@ -268,8 +269,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Takes the callers of etcd's API out of the queues of locks, and waits up to {@code timeout}
-     * for that. Call it before {@link #stop}.
+     * Ends the etcd calls that wait for a lock, and waits up to {@code timeout} for their entries
+     * to leave the locks' queues. Call this method before {@link #stop}.
      */
     public void endLockWaits(Duration timeout) {
         api.etcd
@@ -289,8 +290,9 @@ public final class GrpcServers {
     }
 
     /**
-     * Ends all open calls. First waits up to {@code waitMillis} for clients to get their responses,
-     * and as long again for members that have forwarded calls.
+     * Waits up to {@code waitMillis} for clients to get their responses, and then ends their open
+     * calls. Then does the same for the calls that other members have forwarded, with a second wait
+     * of that length.
      */
     public void stopNow(long waitMillis) {
         long startNanos = System.nanoTime();

@@ -140,8 +140,9 @@ final class PortServices {
     }
 
     /**
-     * Creates the limiter for unauthenticated callers of Quorate's API. It covers only the methods
-     * that are open to everyone. The others refuse such a caller before reading its request.
+     * Creates the limiter for unauthenticated callers of Quorate's API. The limiter covers only the
+     * methods that are open to everyone. All other methods refuse an unauthenticated caller before
+     * reading the request.
      */
     private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
         return new UnauthenticatedLimiter(

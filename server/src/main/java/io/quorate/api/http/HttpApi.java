@@ -21,7 +21,7 @@ interface HttpApi {
 
         /**
          * The largest gRPC response that is converted to an HTTP body in one piece. Converting
-         * takes three times the response's size in memory, so a larger one must be written in
+         * takes three times the response's size in memory, so a larger response must be written in
          * parts.
          */
         int WHOLE_BYTES_MAX = 16 << 20;
@@ -43,9 +43,10 @@ interface HttpApi {
     }
 
     /**
-     * An HTTP header's value, for gRPC metadata. Throws unless it is printable ASCII. A value
-     * longer than the longest valid authorization header is cut to one byte over that length. So it
-     * fits into the metadata, and authentication refuses and logs it like any other bad credential.
+     * An HTTP header's value, for gRPC metadata. Throws unless the value is printable ASCII. An
+     * overlong value is truncated to one byte more than the longest valid authorization header. The
+     * truncated value fits into the metadata but is still invalid, so authentication refuses and
+     * logs it like any other bad credential.
      */
     static Optional<String> header(HttpRequest request, String name) {
         return Optional.ofNullable(request.headers().get(name)).map(value -> checked(name, value));

@@ -20,8 +20,9 @@ import java.util.Optional;
 
 /**
  * Parses protobuf messages from JSON, skipping unknown fields as etcd does. Protobuf's own parser
- * is not used: it would also skip a misspelled enum, such as the target of a compare, and it first
- * builds a tree that can be forty times as large as the text.
+ * is not used, for two reasons. When it skips unknown fields, it also skips misspelled enum values,
+ * such as the target of a compare. And it first builds a tree that can be forty times as large as
+ * the text.
  */
 final class JsonRequests {
 

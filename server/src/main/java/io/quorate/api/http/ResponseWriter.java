@@ -28,8 +28,8 @@ import java.io.Writer;
 import java.util.Optional;
 
 /**
- * Buffers one HTTP response, charged to the response budget. One thread at a time writes to it, and
- * the event loop sends what is written.
+ * Buffers one HTTP response. The buffer counts against the node's memory budget for responses. One
+ * thread at a time writes to the buffer, and the event loop sends what is written.
  */
 final class ResponseWriter {
 
@@ -56,8 +56,8 @@ final class ResponseWriter {
     }
 
     /**
-     * Begins the response, discarding anything unsent. Its headers keep browsers from running or
-     * rendering it.
+     * Begins the response, discarding anything unsent. Sets headers that keep browsers from running
+     * or rendering the body.
      */
     HttpHeaders begin(HttpResponseStatus status, String contentType) {
         release();

@@ -125,8 +125,8 @@ final class MultiTxnParts {
     }
 
     /**
-     * The name of the transaction's first keyspace in the coordinating group, which is the
-     * lowest-numbered group involved.
+     * The name of the first keyspace in the request that has keys in the coordinating group. The
+     * coordinating group is the lowest-numbered group that the transaction uses.
      */
     String firstKeyspace() {
         return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));

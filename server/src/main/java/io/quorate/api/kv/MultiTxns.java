@@ -37,7 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves transactions across keyspaces, in the coordinating group. Runs on the event loop.
+ * Serves transactions across keyspaces. Each transaction is served by its coordinating group, which
+ * is the lowest-numbered group that the transaction uses. Runs on the event loop.
  *
  * @param first the state of group 1, which has the names of all keyspaces
  * @param directory the newest keyspace directory that this node has seen

@@ -35,8 +35,9 @@ public final class PipelineFailures {
     }
 
     /**
-     * Whether this failure of an operation ends the stream. It does if a retry could succeed,
-     * because later operations must not take effect before the retry.
+     * Whether this failure of an operation ends the stream. The stream ends if the client could
+     * retry the operation successfully, because later operations must not take effect before that
+     * retry.
      */
     static boolean endsStream(Failure failure) {
         return switch (failure) {
