@@ -36,7 +36,8 @@ record Divisions(ClusterView cluster, GroupState group) {
                         .map(GroupReplicaFacts::getChosenMember)
                         .filter(id -> states.stream().anyMatch(holders -> holders.contains(id)));
         List<Step> steps;
-        // A majority ends the division, even if it has rebuilt another state than the chosen one.
+        // The divergence ends once a majority of voters agree on a state, even if that is not the
+        // state that the operator chose.
         if (states.stream().anyMatch(this::isMajority))
             steps = List.of(Step.waiting("Most voters agree now. Wait until they compare again."));
         else if (chosen.isPresent()) steps = List.of(spread(chosen.get(), states));
@@ -162,9 +163,9 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // With an even number of voters, add a member, which makes the number odd. Replacing a
-        // member could leave the voters evenly split between two states, because the new member may
-        // rebuild its state from the log instead of copying the state that the operator chose.
+        // If the number of voters is even, add a member to make it odd. Replacing a member could
+        // leave the voters evenly split between two states: the new member might rebuild its state
+        // from the log, instead of copying the state that the operator chose.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

@@ -32,10 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks all members for their facts, concurrently. It starts with the endpoints. Each other member
- * that a response lists is asked both directly and through the node that listed it. So an
- * unresponsive member delays no other, and one endpoint is enough. A collector is used once, by one
- * thread.
+ * Asks all members for their diagnostic facts, concurrently. The collector first asks the given
+ * endpoints. Each response lists the other members, so one endpoint is enough. Each listed member
+ * is then asked both directly and through the node that listed it. An unresponsive member does not
+ * delay the requests to the others. A collector is used once, by one thread.
  */
 final class FactCollector {
 
@@ -193,9 +193,9 @@ final class FactCollector {
     }
 
     /**
-     * Records an answer. Of two answers from one member, keeps the one with full facts: a
-     * forwarding node of an older release passes on only the status, even if the member itself is
-     * newer.
+     * Records an answer. A member can answer twice: directly, and through a forwarding node. In
+     * that case, keeps the answer with the full facts. The two can differ because a forwarding node
+     * of an older release passes on only the member's status.
      */
     private void add(Facts.Answer answer) {
         long nowNanos = System.nanoTime();
@@ -211,10 +211,11 @@ final class FactCollector {
 
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
-     * A rejection of the credentials is ignored if another member has accepted them, because a node
-     * that has missed a disaster recovery rejects even a valid auth token. Acceptance by a member
-     * with a new data directory does not count until the other members have confirmed that
-     * directory.
+     *
+     * <p>One node's rejection of the credentials is ignored if another member has accepted them,
+     * because a node that has missed a disaster recovery rejects even a valid auth token. The
+     * accepting member does not count if its data directory is new and the other members have not
+     * confirmed that directory yet.
      */
     private void requireAccess() {
         boolean isAccepted =

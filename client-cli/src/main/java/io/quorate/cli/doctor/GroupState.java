@@ -150,8 +150,9 @@ final class GroupState {
     }
 
     /**
-     * Whether the running voters were all added after the group was created, and have not received
-     * its log. None of them knows that it is in the group, so none starts an election.
+     * Whether every running voter was added to the group after its creation, and has not received
+     * the group's log yet. Such a voter does not know that it belongs to the group, so no election
+     * ever starts.
      */
     boolean hasOnlyOutsiders() {
         List<String> running = voters().stream().filter(this::canVote).toList();
@@ -223,8 +224,8 @@ final class GroupState {
     }
 
     /**
-     * If all members have lost this group's data: the removed nodes that can still serve its keys,
-     * most up-to-date log first. Otherwise empty.
+     * The nodes that were removed from the cluster but can still serve this group's keys, most
+     * up-to-date log first. Empty unless all current members have lost the group's data.
      */
     List<Node> formerHolders() {
         if (isFirst() || !hasNoCopy() || location.getDeleting()) return List.of();
@@ -257,7 +258,7 @@ final class GroupState {
                 .isEmpty();
     }
 
-    /** Whether a replica lacks more than the writes that are in flight. */
+    /** Whether a replica lags behind the leader by more than the writes that are in flight. */
     boolean isBehind(GroupReplicaFacts replica) {
         Group own = replica.getGroup();
         long revision =
@@ -286,8 +287,8 @@ final class GroupState {
 
     /**
      * Whether some voter has an intact replica, and so can repair a replica whose store failed to
-     * open. Only a voter can do that: the broken replica requests a snapshot from the nodes that
-     * contact it, and only voters do so, by asking for its vote.
+     * open. An intact non-voter is not enough. The broken replica requests a snapshot only from
+     * nodes that contact it, and the only such contact is a vote request from a voter.
      */
     private boolean hasIntactVoter() {
         return !hasNoCopy()

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Checks the operator's {@code --endpoints}, {@code --gone} and {@code --inspected} against what
- * the cluster reports. If they contradict it, no advice would be safe.
+ * the cluster reports. No advice would be safe if these options contradicted the cluster.
  */
 final class InputCheck {
 
@@ -105,8 +105,9 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // If all disks were wiped, no log has any entries, and the nodes know only the initial
-        // members. The report's node may have joined before the wipe, so accept its report.
+        // Accept a report on an unknown node if all logs are empty, as after a wipe of all disks.
+        // The nodes then know only the initial members, and the reported node may have joined
+        // later, before the wipe.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

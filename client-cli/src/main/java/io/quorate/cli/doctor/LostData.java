@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds the keyspaces that have no complete, undamaged replica left, except those stored in the
- * cluster's metadata group (group 1).
+ * Finds the keyspaces that have no complete, undamaged replica left. Keyspaces stored in the
+ * cluster's metadata group (group 1) are not checked here.
  */
 final class LostData {
 
@@ -156,8 +156,8 @@ final class LostData {
 
     /**
      * The keyspaces in which losing the groups {@code lost} may leave cross-group transactions
-     * partly applied: those of the surviving groups that shared transactions with a lost group, and
-     * those of the lost groups. Empty if no surviving group shared any.
+     * partly applied. These are the keyspaces of the lost groups, and of every surviving group that
+     * shared a transaction with a lost group. Empty if there is no such surviving group.
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
@@ -188,11 +188,12 @@ final class LostData {
     }
 
     /**
-     * The step that recovers a leaderless (quorum) keyspace. The keyspace may be waiting for keys
-     * from a departing replica whose node was excluded by a cluster recovery. Such a node never
-     * sends its keys, and the wait lasts as long as the node runs, so the step stops it first. If
-     * the node can still serve an export, the step exports the keys before stopping it, and imports
-     * them once the keyspace is recovered.
+     * The step that recovers a leaderless (quorum) keyspace.
+     *
+     * <p>The keyspace may be waiting for a departing replica to hand over its keys. If a cluster
+     * recovery has excluded that replica's node, the keys never arrive, and the keyspace waits for
+     * as long as the node runs. So the step exports the keys from that node (if possible), stops
+     * the node, recovers the keyspace, and imports the exported keys.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -79,8 +79,9 @@ final class LostMajority {
     }
 
     /**
-     * Advice to export what the running members still have, if their replicas of the metadata group
-     * (group 1) are corrupt. Such a store serves again after a restart, until the damage is read.
+     * Advice to export keys from a running member whose replica of the metadata group (group 1) is
+     * corrupt; empty if there is no such member that a restart would help. After a restart, the
+     * corrupt store serves requests again until a read hits the damaged data.
      */
     private static Optional<String> exportBeforeRestore(ClusterView cluster) {
         List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
@@ -95,8 +96,8 @@ final class LostMajority {
 
     /**
      * Whether a member has hit damaged data although it runs with {@code --scrub-rate 0} (no
-     * background scan for damage). The doctor's recovery steps rely on that flag to keep a damaged
-     * member running, so they may fail on such a member.
+     * background scan for damage). The doctor's recovery steps use that flag to keep a damaged
+     * member running. The flag has not helped this member, so those steps may fail.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -136,7 +137,10 @@ final class LostMajority {
         return ways.stream().map(way -> new RecoverySteps(cluster, commands, way).step()).toList();
     }
 
-    /** The recoveries and promotions that the running members of each site can carry out. */
+    /**
+     * The ways in which the running members of each site (data center) can continue the cluster: by
+     * a recovery without the lost members, or by promoting their standby site to primary.
+     */
     private List<Survivors> onlineWays() {
         List<Survivors> ways = new ArrayList<>();
         for (String site :
@@ -152,9 +156,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether the recovery or promotion {@code way} keeps {@code node} in the cluster, and is
-     * preferable to restarting that node with {@code kvd --sole-survivor}, which takes three
-     * commands on the node's machine.
+     * Whether {@code way}, a recovery or a standby promotion, keeps {@code node} in the cluster and
+     * is a better choice than restarting that node with {@code kvd --sole-survivor}. The drawback
+     * of {@code --sole-survivor} is that the operator must run three commands on the node's
+     * machine.
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;

@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member, or a former one, and what is known of it.
+ * A current or former member of the cluster, and what the doctor knows about it.
  *
- * @param listing its entry in the cluster's membership; only the id if it has none
- * @param address where kvctl reaches it, or else the address that it announces; empty if unknown
+ * @param listing the node's entry in the cluster's membership; holds only the id if the node is not
+ *     listed there
+ * @param address the address at which kvctl reaches the node, or else the address that the node
+ *     announces; empty if unknown
  * @param facts what the node has reported, or what {@code kvd --inspect} found in its data
  *     directory; otherwise the protobuf default instance
- * @param detail why it is in this state; may be empty
+ * @param detail why the node is in this state; may be empty
  */
 record Node(Member listing, State state, String address, MemberFacts facts, String detail) {
 

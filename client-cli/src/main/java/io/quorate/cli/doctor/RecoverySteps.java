@@ -16,8 +16,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
         // A recovery may leave leaderless (quorum) keyspaces empty, so add advice on refilling them
-        // from a backup. Omit that advice after 'kvd --sole-survivor': an emptied keyspace then
-        // needs 'keyspace recover' first, and the later step for that command includes the advice.
+        // from a backup. With 'kvd --sole-survivor' that advice would come too early, because the
+        // operator must first run 'keyspace recover'. The doctor gives the advice later, together
+        // with that command.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -58,7 +59,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         return replica.getCorrupt() && !replica.getGroup().getDamaged();
     }
 
-    /** Restarts, with these flags, each survivor that has such a replica. */
+    /**
+     * The actions that restart, with {@code flags}, each surviving member that has a replica
+     * matching {@code needsRestart}.
+     */
     private List<Action> restarts(Predicate<GroupReplicaFacts> needsRestart, String... flags) {
         List<Action> actions = new ArrayList<>();
         for (Node node : way.kept()) {
@@ -98,7 +102,8 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
-        // No checksum catches wrong rows, so only the scrub keeps a node from serving them.
+        // Turn the scrub (the background scan for corruption) back on where a replica has wrong
+        // rows. Such rows pass their checksums, so only the scrub keeps the node from serving them.
         actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
@@ -130,8 +135,8 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The ids of the nodes that uncommitted entries in a survivor's log would add to the cluster,
-     * and that have not answered the doctor.
+     * The ids of the nodes whose addition to the cluster was never finished: the addition is an
+     * uncommitted entry in a survivor's log, and the node has not answered the doctor.
      */
     private List<String> neverAdded() {
         return way.kept().stream()
@@ -158,11 +163,12 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The ids to list as lost in the recovery command: normally those of {@code stopped}. If {@code
-     * stopped} is empty, returns the removed nodes that are still voters of a group that lacks a
-     * majority. That fallback is skipped if the cluster has been recovered before: a command that
-     * names the nodes removed by the earlier recovery would be mistaken for a retry of that
-     * recovery.
+     * The ids to list as lost in the recovery command: normally those of {@code stopped}.
+     *
+     * <p>If {@code stopped} is empty, falls back to the removed nodes that are still voters of a
+     * group without a majority. There is no fallback if the cluster has been recovered before. The
+     * command could then name the nodes that the earlier recovery removed, and the cluster would
+     * mistake the command for a retry of that recovery.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

@@ -27,8 +27,8 @@ final class Replacements {
     private Replacements() {}
 
     static List<Finding> of(ClusterView cluster) {
-        // Among the lost members, put first those that were still joining the cluster: the
-        // membership change that waits for such a member cannot finish until the member is
+        // Sort the lost members so that those that were still joining the cluster come first. The
+        // pending membership change waits for such a member, and cannot finish until the member is
         // replaced.
         List<Node> lost =
                 cluster
@@ -92,9 +92,9 @@ final class Replacements {
     }
 
     /**
-     * Whether a member has frozen its logs to prepare for the promotion of a standby site, although
-     * the cluster still has a majority and needs no promotion. The member would wait for that
-     * promotion forever, so it must be replaced.
+     * Whether a member has frozen its logs (stopped accepting entries) to prepare for a failover to
+     * a standby site, although the cluster still has a majority and needs no failover. The member
+     * would wait for that failover forever, so it must be replaced.
      */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
@@ -117,10 +117,9 @@ final class Replacements {
                 cluster.rings(
                         ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
-            // The leader refuses a membership change that may lose writes, unless --force is given.
-            // Writes may be lost once W (the write quorum) replicas are missing, and the leader
-            // also counts replicas that were missing before the change. So add --force if W or more
-            // are missing.
+            // Add --force if at least W (the write quorum) replicas of this quorum keyspace are
+            // missing, including replicas that were missing before this change. Acknowledged writes
+            // may then be lost, so the leader would refuse the membership change without --force.
             forces |=
                     ring.w() > 1
                             && ring.location().getCopies() - ring.complete().size() >= ring.w();

@@ -23,10 +23,10 @@ final class Restores {
     private Restores() {}
 
     /**
-     * Chooses the backup to restore: the latest one from this cluster's current timeline (called a
-     * history), or from an ancestor of that timeline. Each restore or loss of data starts a new
-     * timeline. If no node has a log that identifies the cluster, chooses the newest backup of any
-     * cluster.
+     * Chooses the backup to restore: the latest backup from this cluster's current timeline, or
+     * from an ancestor of that timeline. Each restore or loss of data starts a new timeline, which
+     * the code calls a "history". If no node has a log that identifies the cluster, chooses the
+     * newest backup of any cluster.
      */
     static Optional<StoredBackups.Summary> choose(ClusterView cluster) {
         if (cluster.facts.backups().isEmpty()) return Optional.empty();
@@ -34,10 +34,10 @@ final class Restores {
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // If the cluster's history (timeline) ids are unknown, as with 'kvd --inspect' reports,
-        // match the backup by cluster id. That is weak evidence, because a wiped and recreated
-        // cluster has the same id. As a second check: if this cluster's version predates history
-        // ids, a backup that has them must be from another cluster.
+        // If the cluster's timeline ids are unknown, as with 'kvd --inspect' reports, match the
+        // backup by cluster id. That is weak evidence, because a wiped and recreated cluster has
+        // the same id. So also reject a backup that has timeline ids if this cluster's version is
+        // too old to create such ids.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -61,8 +61,9 @@ final class Restores {
     }
 
     /**
-     * Whether a backup is from this cluster's own past. If this cluster was restored from another
-     * one, the backups that the other cluster saved after the restored backup do not count.
+     * Whether a backup is from this cluster's own past. If this cluster was restored from a backup
+     * of an original cluster, the original may have kept running. The original's later backups are
+     * not part of this cluster's past.
      */
     private static boolean precedes(StoredBackups.Source backup, ClusterView cluster) {
         MemberFacts own = cluster.census.reference();
@@ -97,8 +98,9 @@ final class Restores {
     }
 
     /**
-     * Whether restoring the chosen backup keeps more data than a recovery: the backup is ahead of
-     * all replicas of some group, and behind no replica of any group.
+     * Whether restoring the chosen backup keeps more data than a recovery from the surviving
+     * replicas. True if no replica is ahead of the backup, and in at least one group the backup is
+     * ahead of every replica.
      */
     static boolean keepsMost(ClusterView cluster) {
         List<Node> holders = cluster.where(node -> node.facts().getGroupsCount() > 0);
@@ -183,8 +185,9 @@ final class Restores {
     }
 
     /**
-     * The leaderless (quorum) keyspaces that a recovery or a promotion may have emptied: they have
-     * no keys, but are in the chosen backup, which predates that event.
+     * The leaderless (quorum) keyspaces that a disaster recovery or a standby promotion may have
+     * emptied. Such a keyspace has no keys now, but exists in the chosen backup, which was taken
+     * before the recovery or promotion.
      */
     static List<RingState> emptiedRings(ClusterView cluster) {
         List<Long> histories = cluster.census.reference().getHistoriesList();
@@ -341,9 +344,9 @@ final class Restores {
 
     /**
      * The keyspaces in which restoring {@code groups} may leave cross-group transactions partly
-     * applied. Each restore, recovery or promotion of the cluster begins a new epoch, and erases
-     * the record of which groups shared transactions. So if the cluster has been through any of
-     * those, this returns the keyspaces of all consensus groups.
+     * applied. This normally follows from the record of which groups shared transactions. Any
+     * restore, recovery or standby promotion of the cluster erases that record, and raises the
+     * epoch above 0. In that case, returns the keyspaces of all consensus groups.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

@@ -67,8 +67,8 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * The ids of the replicas that still have every write that they acknowledged: those that serve,
-     * and those that are leaving.
+     * The ids of the replicas that still have every write that they acknowledged: the serving
+     * replicas, and those that are leaving the keyspace's replica set.
      */
     List<String> complete() {
         return Stream.concat(serving().stream(), where(RingReplicaFacts::getLeaving).stream())
@@ -106,7 +106,7 @@ record RingState(ClusterView cluster, LocationFacts location) {
         return serving().isEmpty() && !where(RingReplicaFacts::getAwaitsRecovery).isEmpty();
     }
 
-    /** What the keyspace loses if it goes on with the replicas on these nodes. */
+    /** The data that the keyspace loses if only the replicas on the nodes {@code kept} remain. */
     Optional<Loss> lossWithOnly(Collection<Node> kept) {
         int complete = 0;
         boolean hasKeys = false;

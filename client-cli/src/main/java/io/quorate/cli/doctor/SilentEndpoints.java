@@ -6,9 +6,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The endpoints that do not answer, and that are not the known address of a member. One of them may
- * be a recently added member that the surviving members never heard of, and its disk may have
- * writes that they lack.
+ * The endpoints that do not answer, and that are not the known address of a member. Such an
+ * endpoint may belong to a recently added member that the surviving members never heard of. That
+ * member's disk may have writes that the survivors lack.
  *
  * @param candidates the absent nodes to which these addresses may belong
  */
@@ -29,9 +29,10 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // An operator who names one member by its advertised address names the others so too. Then
-        // a member with a known address explains only that address. Otherwise the endpoints may be
-        // other names of the members, and only their number can be compared.
+        // If some endpoint is a member's advertised address, assume that the operator has used
+        // advertised addresses for all members. Endpoints can then be matched to members by
+        // address. Otherwise the endpoints may be aliases, so guard() can only compare the number
+        // of silent endpoints with the number of absent nodes.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -43,9 +44,10 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
     }
 
     /**
-     * Guards the steps that give up the absent members. If there are more addresses than
-     * candidates, adds a first step that starts all nodes. Otherwise each step that loses data says
-     * whose addresses the doctor assumes them to be.
+     * Adds a precaution to the steps that give up the absent members. If there are more silent
+     * endpoints than absent nodes, adds a first step that starts all nodes. Otherwise, adds a
+     * warning to each step that loses data, naming the nodes to which the doctor assumes the silent
+     * endpoints belong.
      */
     List<Step> guard(List<Step> steps) {
         if (addresses.isEmpty()) return steps;

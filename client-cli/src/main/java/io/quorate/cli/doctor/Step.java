@@ -47,7 +47,9 @@ record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, Lis
         return of(Kind.WAIT, summary, List.of(new Action.Wait()));
     }
 
-    /** A step outside Quorate, which the summary describes. */
+    /**
+     * A step that the operator does by hand, such as repairing a disk, as the summary describes.
+     */
     static Step manual(String summary, List<String> members) {
         return of(Kind.MANUAL, summary, List.of(new Action.Manual(members)));
     }

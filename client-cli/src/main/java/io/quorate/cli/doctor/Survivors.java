@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 final class Survivors {
 
     /**
-     * Orders the choices by avoidable loss, least first: data that a reachable node still has, but
-     * that the choice discards.
+     * Orders the candidate sets of survivors by avoidable loss, least first. A loss is avoidable if
+     * a reachable node still has the data, but the recovery would discard it.
      */
     private static final Comparator<Survivors> BY_AVOIDABLE_LOSS =
             Comparator.comparingInt((Survivors way) -> way.abandonedGroups)
@@ -107,8 +107,9 @@ final class Survivors {
     }
 
     /**
-     * Whether an excluded node should keep running during the recovery. True for the nodes of
-     * another standby site, so that the command can compare their logs with the survivors'.
+     * Whether a node that is not among the survivors should keep running during the recovery. True
+     * for the nodes of another standby site, so that the recovery command can compare their logs
+     * with the survivors' logs.
      */
     boolean keepsRunning(Node node) {
         String nodeSite = cluster.siteOf(node);
@@ -123,9 +124,9 @@ final class Survivors {
     }
 
     /**
-     * Whether the promotion should wait for the standby site to catch up. True if some group still
-     * has a working leader that replicates to that site, because that group loses no writes if the
-     * promotion waits.
+     * Whether the operator should let the standby site catch up before promoting it. True if some
+     * group still has a working leader that replicates to that site. After the wait, the promotion
+     * loses none of that group's writes.
      */
     boolean awaitsStandby() {
         return awaitsStandby;
@@ -176,10 +177,10 @@ final class Survivors {
     }
 
     /**
-     * If no survivor has a replica of the group, plans to export its keys from a running member
-     * that cannot join the recovery, for example because its write-ahead log has a gap. Returns
-     * false if no such export is possible. The export lacks the entries that the member has not
-     * applied.
+     * Plans to save the keys of a group of which no survivor has a replica, and returns whether
+     * that is possible. The keys are exported from a running member that cannot join the recovery,
+     * for example because its write-ahead log has a gap. The export lacks the entries that this
+     * member has not applied.
      */
     private boolean rescues(GroupState group) {
         if (dropsUncommitted() || kind != Step.Kind.RECOVER_MEMBERS || group.isFirst())
@@ -214,9 +215,9 @@ final class Survivors {
     }
 
     /**
-     * Whether a group can continue from this replica. The replica must have a log. For a sole
-     * survivor its store must also open, or else {@code kvd --sole-survivor} leaves the group
-     * stopped.
+     * Whether a group can continue from this replica. The replica must have a log. In a recovery
+     * with {@code kvd --sole-survivor}, the replica's store must also open, or else that command
+     * leaves the group stopped.
      */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =
@@ -335,10 +336,11 @@ final class Survivors {
     }
 
     /**
-     * The keyspaces in which this choice may leave cross-group transactions partly applied. If two
-     * groups have shared a transaction and either loses log entries, the keyspaces of both are
-     * listed. A replica with unapplied entries is assumed to have shared transactions with every
-     * group, because any of those entries may be its first transaction with another group.
+     * The keyspaces in which continuing with these survivors may leave cross-group transactions
+     * partly applied. If two groups have shared a transaction and either loses log entries, the
+     * keyspaces of both are listed. A replica with unapplied entries is assumed to have shared
+     * transactions with every group, because the doctor cannot tell which groups those entries
+     * involve.
      */
     List<String> torn() {
         Set<Integer> torn = new TreeSet<>();

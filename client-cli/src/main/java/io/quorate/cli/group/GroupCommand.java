@@ -45,7 +45,10 @@ import java.util.List;
         })
 public final class GroupCommand extends CommandGroup {
 
-    /** The most replicas that a consensus group can have if it runs on only some of the members. */
+    /**
+     * The maximum number of replicas of a consensus group. The limit does not apply to a group that
+     * is replicated on all members.
+     */
     public static final int COPIES_MAX = 7;
 
     /** A command whose first argument names a group. */

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl group} and {@code kvctl transfer-leader}. The only other command packages that this
- * one uses are {@code cli.status} and {@code cli.member}.
+ * {@code kvctl group} and {@code kvctl transfer-leader}. Among the command packages, this package
+ * depends only on {@code cli.status} and {@code cli.member}.
  *
  * <p>Start reading at {@code GroupCommand}.
  */

@@ -64,8 +64,8 @@ final class KeyspaceFormatter {
     }
 
     /**
-     * Converts a result to the state of a keyspace that is not being restored or imported, and has
-     * no limit on its history.
+     * Wraps a result in a {@code KeyspaceState}, with defaults for what the result lacks: no
+     * restore or import in progress, and no size limit on the MVCC history.
      */
     static KeyspaceState state(KeyspaceResult result) {
         return new KeyspaceState(
@@ -73,8 +73,8 @@ final class KeyspaceFormatter {
     }
 
     /**
-     * Prints a keyspace, including its history limit and the progress of a restore or import, if
-     * any.
+     * Prints a keyspace, including the size limit on its MVCC history and the progress of a restore
+     * or import, if any.
      */
     static int print(Subcommand command, KeyspaceState state) throws IOException {
         return command.print(describe(state), json -> fields(json, state));

@@ -190,8 +190,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
-        // A user owns at most one keyspace, its "home". Refuse the restore if the --owner user
-        // already owns a different keyspace, unless the file is a saved copy of that one.
+        // A user owns at most one keyspace, the user's "home". Refuse the restore if the --owner
+        // user already has a different home, unless the file is a saved copy of that home.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -270,8 +270,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
     }
 
     /**
-     * Deletes a temporary directory recursively, because a killed kvd may have left a subdirectory
-     * in it.
+     * Deletes a temporary directory. The deletion is recursive because a killed {@code kvd
+     * extract-keyspace} process may have left a subdirectory behind.
      */
     private static void deleteTree(Path directory) throws IOException {
         try (var paths = Files.walk(directory)) {

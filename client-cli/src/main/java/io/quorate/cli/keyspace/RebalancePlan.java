@@ -54,9 +54,9 @@ final class RebalancePlan {
     }
 
     /**
-     * Moves one replica, preferably from the member with the most replicas to that with the fewest.
-     * With {@code isForZones} the move must improve the spread over the zones; otherwise it must
-     * even out the members' replica counts. Returns false if there is no such move.
+     * Moves one replica, preferably from the member with the most replicas to the member with the
+     * fewest. With {@code isForZones} the move must improve the spread over the zones; otherwise
+     * the move must even out the members' replica counts. Returns false if there is no such move.
      */
     private boolean moveOne(Collection<SortedSet<String>> rings, boolean isForZones) {
         List<String> emptiestFirst =

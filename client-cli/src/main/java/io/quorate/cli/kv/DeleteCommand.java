@@ -113,9 +113,9 @@ public final class DeleteCommand extends WriteCommand {
             throw usageError(
                     "--atomic needs keys with one partition key:"
                             + " a delete across partitions is done in one after the other");
-        // Delete partition by partition, unless --fence gives a fencing token. A fenced delete is
-        // sent below as one request. If its range spans partitions, the cluster rejects that
-        // request and deletes nothing.
+        // Delete partition by partition, unless --fence gives a fencing token. A delete with a
+        // fencing token is always sent as one request, below. If the range spans partitions, the
+        // cluster rejects that request and deletes nothing.
         if (spanned.isPresent() && !isGiven("--fence"))
             return deleteInParts(count -> deletePartitions(store, range, spanned.get(), count));
         try {
@@ -259,9 +259,9 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     private int report(DeleteResult result) throws IOException {
-        // With --seen, the delete targets values that the user has read, so always report the key
-        // as deleted. The replica that answered may have found nothing only because those values
-        // have not reached it yet.
+        // Always report the key as deleted if --seen is given. That option identifies values that
+        // the user has already read, so the values existed. If the answering replica found nothing
+        // to delete, the values may simply not have reached that replica yet.
         boolean isDeleted = result.deleted() || seen.context().isPresent();
         long count = result.count();
         Header header = result.header();

@@ -118,8 +118,8 @@ public final class GetCommand extends ReadCommand {
 
     /**
      * Whether the key's values are the elements of a set, rather than conflicting values
-     * (siblings). A response has the id of the write behind each sibling, but has no such ids for a
-     * set.
+     * (siblings). The response header tells them apart: it lists the id of the write that created
+     * each sibling, but lists no write ids for a set.
      */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();

@@ -23,7 +23,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A subcommand that reads or writes keys, in a session if one is named. */
+/**
+ * A subcommand that reads or writes keys. With {@code --session FILE}, it runs in a client session,
+ * which gives guarantees such as read-your-writes across commands.
+ */
 public abstract class KvCommand extends KeyspaceScopedCommand {
 
     @Mixin private SessionFile session;
@@ -86,8 +89,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Reports a failure after a part of the work, and returns the exit code. {@code done} describes
-     * that part, such as "5 keys are deleted".
+     * Reports that the command failed after doing part of its work, and returns the exit code.
+     * {@code done} describes the finished part, such as "5 keys are deleted".
      */
     final int reportPartial(String done, KvException why) {
         String text = ErrorMessages.cause(why) + "; " + done;

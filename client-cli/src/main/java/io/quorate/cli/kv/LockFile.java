@@ -12,10 +12,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one process at a time read a file and replace it. Replacing a file would drop a lock on it,
- * so the lock is on a separate file next to it. On release, the holder deletes the lock file, and
- * then writes a marker byte through its open handle. A waiter that still has the deleted file open
- * sees the marker, and opens a new lock file. A lock file left by a killed process blocks nobody.
+ * A lock that lets one process at a time read and replace a data file. Replacing the data file
+ * would drop a lock held on that file, so the lock is held on a separate lock file next to it.
+ *
+ * <p>To release the lock, the holder deletes the lock file, and then writes a marker byte through
+ * its open handle. A waiter that still has the deleted file open sees the marker, and opens a new
+ * lock file. A lock file left by a killed process blocks nobody.
  */
 record LockFile(Path path, FileChannel channel) implements AutoCloseable {
 

@@ -91,7 +91,10 @@ final class SessionFile {
         return client.session(read(file.orElseThrow())).with(promised);
     }
 
-    /** Saves the session, merged with what another command has saved in the file meanwhile. */
+    /**
+     * Saves the session token to the file. First merges in any token that another kvctl command has
+     * saved there in the meantime.
+     */
     void save(Session session) throws IOException {
         Path path = file.orElseThrow();
         try {

@@ -1,6 +1,6 @@
 /**
- * The commands that read, write and watch keys, and the session file. This package must not know
- * other commands.
+ * The commands that read, write and watch keys, and the file that keeps a session token between
+ * commands. This package must not depend on other command packages.
  *
  * <p>Start reading at {@code KvCommand}, then {@code PutCommand}.
  */

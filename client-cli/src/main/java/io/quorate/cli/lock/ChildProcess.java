@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  */
 final class ChildProcess {
 
-    /** The variable with the space-separated fencing tokens of all locks a process runs under. */
+    /**
+     * The environment variable that lists the fencing tokens of all locks under which a process
+     * runs, separated by spaces.
+     */
     private static final String LOCKS = "QUORATE_LOCKS";
 
     private static final Path PROCESSES = Path.of("/proc");
@@ -71,8 +74,9 @@ final class ChildProcess {
     }
 
     /**
-     * Ends the child and all its descendants, even new ones: by SIGTERM, and after the grace period
-     * by SIGKILL. If the thread is interrupted, it kills them at once.
+     * Terminates the child and all its descendants, including any that start during this call.
+     * Sends SIGTERM first, and SIGKILL after the grace period. If the calling thread is
+     * interrupted, sends SIGKILL without waiting.
      */
     void terminate(Duration grace) {
         Set<Long> signalled = new HashSet<>();

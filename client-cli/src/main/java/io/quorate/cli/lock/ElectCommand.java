@@ -49,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
         })
 public final class ElectCommand extends KeyspaceScopedCommand {
 
-    /** How many changes of the leader may wait to be printed. */
+    /** The capacity of the queue of leader changes that have not been printed yet. */
     private static final int NOTIFICATIONS_MAX = 64;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")

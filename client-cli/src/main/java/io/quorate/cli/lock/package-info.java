@@ -1,6 +1,6 @@
 /**
  * {@code kvctl lock} and {@code kvctl elect}, and the child process that runs under a lock. This
- * package must not know other commands.
+ * package must not depend on other command packages.
  *
  * <p>Start reading at {@code LockCommand}, then {@code LockRunner}.
  */

@@ -56,8 +56,8 @@ public final class DigestCommand extends KeyspaceScopedCommand {
         List<DigestComparison> groups = new ArrayList<>(Futures.successful(asked));
         groups.sort(Comparator.comparingInt(each -> WORST_FIRST.indexOf(each.verdict())));
         boolean allMatch = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
-        // Throw the error of any group that did not answer, but only if all other groups' digests
-        // match. A mismatch is more important to report.
+        // If a group did not answer, throw its error, unless another group has a digest mismatch.
+        // The mismatch is more important to report.
         if (allMatch) asked.forEach(Futures::await);
         if (wantsJson()) printJson(json -> fields(json, groups));
         else print(groups);

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl compact} and {@code kvctl digest}: history compaction and the corruption check. The
- * only other command package that this one uses is {@code cli.status}.
+ * {@code kvctl compact} and {@code kvctl digest}: compaction of the MVCC history, and the
+ * corruption check. Among the command packages, this package depends only on {@code cli.status}.
  *
  * <p>Each command is one class.
  */

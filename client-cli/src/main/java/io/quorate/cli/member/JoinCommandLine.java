@@ -55,8 +55,8 @@ final class JoinCommandLine {
     /**
      * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites.
      * Without the flag, the node would form a one-node site. That is dangerous: a cluster run with
-     * {@code --standby-timeout} needs answers from a majority of every site, so it would stop if
-     * that node failed.
+     * {@code --standby-timeout} needs answers from a majority of every site, so the failure of that
+     * one node would stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl member}: lists the members and changes the membership. The only other command
- * package that this one uses is {@code cli.status}.
+ * {@code kvctl member}: lists the members and changes the membership. Among the command packages,
+ * this package depends only on {@code cli.status}.
  *
  * <p>Start reading at {@code MemberChangeCommand}.
  */

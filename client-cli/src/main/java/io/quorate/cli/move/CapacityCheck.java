@@ -18,8 +18,9 @@ import java.util.Set;
 
 /**
  * Checks in an import's dry run whether all keys fit the keyspace's limits. To count overwritten
- * keys correctly, the check keeps every key's size in memory, which is costly. So it runs only if a
- * cheap estimate, which counts every imported key as new, exceeds a limit.
+ * keys correctly, the check keeps every key's size in memory, which is costly. So a cheap estimate
+ * comes first, which counts every imported key as new. The full check runs only if that estimate
+ * exceeds a limit.
  */
 final class CapacityCheck {
 

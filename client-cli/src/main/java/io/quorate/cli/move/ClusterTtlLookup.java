@@ -20,8 +20,10 @@ final class ClusterTtlLookup implements TtlLookup {
     private Optional<Boolean> seesAllLeases = Optional.empty();
 
     /**
-     * Creates the lookup. In its results, a lease that several keys may share is named by {@code
-     * namePrefix} followed by the lease's id.
+     * Creates the lookup.
+     *
+     * @param namePrefix the prefix for lease names in the results. A lease that several keys can
+     *     share is named by this prefix followed by the lease's id.
      */
     ClusterTtlLookup(KvClient client, String namePrefix) {
         this.namePrefix = namePrefix;

@@ -83,8 +83,9 @@ final class Export implements AutoCloseable {
                         : state.map(keyspaceState ->
                                         latest.keyspaces().holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the current revision again. 'hold' blocks compaction only from the moment it was
-        // acquired, so the revision that was read before then may not be protected.
+        // Read the current revision again. 'hold' keeps old revisions from being compacted, but
+        // only from the moment it was acquired. The revision that was read earlier may not be
+        // protected.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -140,11 +141,11 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // This export is not a snapshot at one revision, so the partial file's last key cannot be
-        // checked against the cluster. The only evidence that the cluster has lost no data since is
-        // the history (timeline) in the file's header, which was compared above. Files of older
-        // releases lack it, so resume those only if the cluster has never had a restore, promotion
-        // or recovery (epoch 0).
+        // An export without a single revision cannot check the partial file's last key against the
+        // cluster. Such an export relies on the timeline in the file's header, compared above, to
+        // show that the cluster has lost no data since. Files of older releases record no timeline.
+        // Resume such a file only if the cluster has never had a restore, promotion or recovery
+        // (epoch 0).
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
@@ -188,8 +189,8 @@ final class Export implements AutoCloseable {
 
     /**
      * Throws if the keyspace was deleted and recreated during an export with eventual consistency.
-     * Recreating a keyspace gives its replica groups new numbers, which is how this is detected.
-     * Also throws if a restore, promotion or recovery may have lost keys.
+     * The check compares the numbers of the keyspace's replica groups, because a recreated keyspace
+     * gets new group numbers. Also throws if a restore, promotion or recovery may have lost keys.
      */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));

@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The first line of an export: which cluster, history, keyspace, scope and revision it is from.
+ * The first line of an export file. It records where the keys came from: the cluster, the keyspace,
+ * the partition and key prefix that were exported, and the revision.
  *
- * @param history empty in an export of a release before 0.5.0
- * @param partitions how many partitions the keyspace has; 0 if it is not partitioned, or {@code
- *     history} is empty
- * @param partition present if the export covers only that partition
+ * @param history identifies the keyspace's timeline (not its MVCC history). A restore, recovery or
+ *     wipe of the cluster starts a new timeline. Empty if a release before 0.5.0 wrote the file.
+ * @param partitions how many partitions the keyspace has; 0 if the keyspace is not partitioned, or
+ *     if a release before 0.5.0 wrote the file
+ * @param partition the number of the exported partition, if the export covers only one
  */
 record ExportHeader(
         String cluster,
@@ -43,8 +45,8 @@ record ExportHeader(
     }
 
     /**
-     * Whether the export {@code begun} covers the same cluster, history, keyspace, partition and
-     * prefix as this one. The revisions may differ.
+     * Whether {@code begun}, the header of an interrupted export, names the same cluster, timeline,
+     * keyspace, partition and prefix as this header. The revisions are not compared.
      */
     boolean hasSameSource(ExportHeader begun) {
         return cluster.equals(begun.cluster)

@@ -34,7 +34,10 @@ final class Import {
     /** How often to save the checkpoint. A killed import repeats about this much work. */
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The highest value to which an import may raise the cluster's revision. */
+    /**
+     * Caps the safety margin when {@link #skipRevisions} advances the cluster's revision. The new
+     * revision exceeds this cap only if etcd's own revision has already reached it.
+     */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     private final ImportPolicy policy;
@@ -126,9 +129,9 @@ final class Import {
     }
 
     /**
-     * On a resumed import into a keyspace whose values are sets, rereads the entries that earlier
-     * runs stored, to learn which keys those runs wrote. Later entries for those keys must add
-     * elements to the key's set, not replace it.
+     * Finds the keys that earlier runs of a resumed import have written, by rereading the source up
+     * to the checkpoint. This matters in a keyspace whose values are sets: a later entry for such a
+     * key must add elements to the key's set instead of replacing the set.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());
