@@ -52,8 +52,8 @@ public final class AccessControl {
         CLIENTS,
         PEERS,
         /**
-         * Internal calls that this node makes to serve an etcd API call that another member
-         * forwarded to it.
+         * Calls that this node makes to itself while serving an etcd API call, if another member
+         * forwarded that etcd call to this node.
          */
         FORWARDED_ETCD
     }
@@ -142,9 +142,11 @@ public final class AccessControl {
     }
 
     /**
-     * Begins the authorization of one call. Calls get an authorizer even while authentication is
-     * off, because it may be turned on before they end. Throws a gRPC error if a client sends a
-     * {@link CallerHeader}, which a member adds to a forwarded call to name the original caller.
+     * Begins the authorization of one call. A call gets an authorizer even while authentication is
+     * off, because authentication may be turned on before the call ends.
+     *
+     * <p>Throws a gRPC error if a client sends a {@link CallerHeader}. That header names the
+     * original caller of a forwarded call, and only members may send it.
      */
     public CallAuthorizer authorizer(
             Port port, AccessPolicy policy, GroupId group, RemoteEnd remote, Metadata headers) {
@@ -323,8 +325,8 @@ public final class AccessControl {
 
     /**
      * Whether this node keeps up with group 1, which holds the users. True if the node knows the
-     * group's leader and has applied the log up to {@code awaitedIndex}: the commit index at the
-     * last time that this method returned true.
+     * group's leader and has applied the log up to {@code awaitedIndex}. Each time this method
+     * returns true, it moves {@code awaitedIndex} to the current commit index.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

@@ -136,8 +136,9 @@ final class Authenticator {
 
     /**
      * The caller that this credential identifies; empty if the credential is not valid now. This
-     * method does not notice a sign-out or a password change. Authorization does so later: it
-     * compares the credential's generation number with the user's current one.
+     * method does not notice that a sign-out or a password change has revoked the credential. Each
+     * revocation raises a counter of the user, its generation. The later authorization step refuses
+     * a caller whose generation is out of date.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {

@@ -47,10 +47,12 @@ public final class CallAuthorizer {
 
         /**
          * The caller seems to lack a permission, but this node leaves the decision to a later
-         * check. That applies to a pipeline (a stream of operations, each checked separately), and
-         * to an exactly-once write, which may be the retry of a write that was already applied.
-         * Before the call proceeds, this node catches up with the leader, in case the permission
-         * was just granted.
+         * check. Before the call proceeds, this node catches up with the leader, in case the
+         * permission was just granted.
+         *
+         * <p>Two kinds of request get this verdict. One is a pipeline's batch, whose operations are
+         * each checked later. The other is an exactly-once write, which may be the retry of a write
+         * that was already applied.
          */
         record Doubtful() implements Verdict {}
 
@@ -160,10 +162,13 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Runs {@code then} once a retry of this call would be identified by current rights. An API key
-     * or a certificate outlasts its user's sign-out, but this node learns the user's new generation
-     * only from group 1. Until then, a member that knows it refuses each call that this node
-     * forwards. Any thread may call this.
+     * Prepares for the client's retry of this call, and then runs {@code then}. If the caller used
+     * an API key or a certificate, this node first catches up with group 1, which stores the users.
+     * Any thread may call this.
+     *
+     * <p>A sign-out raises the user's generation (a revocation counter), but leaves API keys and
+     * certificates valid. Until this node catches up, it forwards their calls with the old
+     * generation. A member that knows the new generation would refuse every such retry.
      */
     public void prepareRetry(Runnable then) {
         boolean outlastsSignOut =
@@ -228,7 +233,10 @@ public final class CallAuthorizer {
         return accounts().user(caller).map(User::name).orElseGet(() -> "#" + caller.user());
     }
 
-    /** Applies the rate limit on changes to the caller's own account. Returns any refusal. */
+    /**
+     * Applies the rate limit on changes to the caller's own account. Returns the error to send if
+     * the limit is exceeded.
+     */
     public Optional<StatusRuntimeException> chargeOwnChange() {
         if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
         return limitedCaller()
@@ -264,7 +272,8 @@ public final class CallAuthorizer {
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
         // An EnableAuthRequest with the "open" flag gives the root role to anonymous callers, so
         // that they can create the first users. Refuse that flag if this node is configured to
-        // reject anonymous callers: nobody could then create a user, so nobody could sign in.
+        // reject anonymous callers. Otherwise nobody could create a user, and so nobody could sign
+        // in.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -302,8 +311,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Checks only the credential and the forwarding member, not the permissions. If a watch loses
-     * its permission, the replica itself ends the watch, at exactly the revision of that change.
+     * Checks the call's credential and, for a forwarded call, that a member forwarded it. Does not
+     * check permissions, which an open watch does not need here: if its user loses the permission,
+     * the replica itself ends the watch, at exactly the revision of that change.
      */
     public Verdict checkCredential() {
         if (!areUsersOn()) return whileUsersAreOff();

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Selects the keyspace for a call whose requests name none: the keyspace given by the call's port
- * or header, or else the calling user's home keyspace (a per-user default). Runs on the event loop.
+ * Selects the keyspace for a call whose requests name no keyspace. If the call's port or a header
+ * gives a keyspace, that keyspace is used. Otherwise the calling user's home keyspace (a per-user
+ * default) is used. Runs on the event loop.
  */
 public final class KeyspaceSelector {
 

@@ -22,7 +22,10 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What this node knows of users and keyspaces, in all its groups. Used on the event loop. */
+/**
+ * This node's view of the users, roles and keyspaces, drawn from the state of all consensus groups
+ * that the node hosts. Used on the event loop.
+ */
 public final class KnownRights {
 
     /** The id for an unknown keyspace. Only grants for all keyspaces cover it. */
@@ -186,9 +189,9 @@ public final class KnownRights {
 
     /**
      * The keyspaces by name and by id. The index is rebuilt whenever the {@link Directory}, the
-     * record of where each keyspace lives, changes. It uses the newest directory that this node has
-     * seen, because its own replica of the cluster metadata (group 1) may lag and still list a
-     * deleted group.
+     * record of where each keyspace lives, changes. The index is built from the newest directory
+     * that this node has seen. The directory in the node's own replica of group 1 (the metadata
+     * group) would not do, because that replica may lag and still list a deleted group.
      */
     @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
     private Index index() {

@@ -173,9 +173,12 @@ final class OidcTokens {
     }
 
     /**
-     * Rejects a forged token. Only the token's first rejection counts toward the rate limit of the
-     * client's IP address. So a client that keeps retrying an old token does not lock out other
-     * clients at the same address.
+     * Rejects a token that the identity provider did not validly sign. The rejection counts as a
+     * failed sign-in from the client's IP address, and too many failures block that address for a
+     * while.
+     *
+     * <p>A token that was rejected before is not counted again. Otherwise one client that keeps
+     * retrying the same bad token would lock out all clients that share its address.
      */
     private void rejectAsForged(Pending pending, String why) {
         if (refusedNanos(pending.token()).isEmpty()) throttle.charge(pending.address());

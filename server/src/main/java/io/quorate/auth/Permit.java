@@ -29,15 +29,15 @@ import java.util.function.Predicate;
 
 /**
  * The identity on whose behalf a call is served. A service gets the permit when the call begins,
- * and keeps it. Writes then carry its user into the log, and reads are authorized again when they
- * are served. Used on the event loop.
+ * and keeps it. The permit adds the user to each write that goes into the log, and authorizes each
+ * read again when the read is served. Used on the event loop.
  */
 public final class Permit {
 
     /**
-     * The most keys whose permissions are checked when a user revokes a lease that all users share.
-     * If the lease has more keys, a user who needs this check is denied. The limit is low because
-     * the check runs on the event loop.
+     * A user who revokes a shared lease (one granted without a user) needs the permission to delete
+     * each of its keys. At most this many keys are checked, because the check runs on the event
+     * loop. If the lease has more keys, a user who needs this check is denied.
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 

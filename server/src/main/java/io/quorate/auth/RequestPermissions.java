@@ -124,9 +124,11 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     /**
      * Whether the user may call {@code SkipRevisions}, which raises a consensus group's revision.
-     * That requires write permission on at least one key. The revision of group 1 is also that of
-     * the cluster's default keyspace. So in that group, a user who is given its own default (home)
-     * keyspace must also be allowed to see the cluster's default keyspace.
+     * That requires write permission on at least one key.
+     *
+     * <p>Raising the revision of group 1 also affects the cluster's default keyspace, which lives
+     * in that group. So in group 1, a user who has a home keyspace (a per-user default) must also
+     * be allowed to see the cluster's default keyspace.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -142,9 +144,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read is a backup's probe, sent by a user with the backup permission. The probe
-     * looks for a replica of a leaderless (quorum) keyspace that has all writes. It needs no read
-     * permission, because a backup reveals all keys anyway.
+     * Whether this read is part of backing up a leaderless (quorum) keyspace, and the user has the
+     * backup permission. A backup uses such reads to find a replica that has all writes. They need
+     * no read permission, because a backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
@@ -162,9 +164,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether only the state machine may deny a request. This holds for exactly-once writes, which
-     * may be retries. The first attempt may have been applied before the user lost the permission.
-     * A denial here would then wrongly tell the client that the write had no effect.
+     * Whether a request must go on to the state machine even if the user lacks a permission. This
+     * holds for exactly-once writes. Such a write may be a retry, whose first attempt was applied
+     * before the user lost the permission. A denial here would then wrongly tell the client that
+     * the write had no effect.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

@@ -32,10 +32,12 @@ import java.util.function.LongSupplier;
 /**
  * Signs and verifies the auth tokens that users get at sign-in, with Ed25519, on a worker thread.
  * Each process generates its own signing key and keeps it only in memory, so a stolen disk or
- * backup cannot be used to forge a token. A token holds the cluster's id, the public key, the
- * cluster's epoch (which each restore or disaster recovery advances), the user, the user's
- * generation (a counter that revokes older tokens) and the expiry, and then the signature. Call on
- * the event loop.
+ * backup cannot be used to forge a token. Call on the event loop.
+ *
+ * <p>A token holds, in order: the cluster's id, the public key, the cluster's epoch, the user, the
+ * user's generation, the expiry and the signature. The epoch is a counter that rises at each
+ * restore or disaster recovery. The generation is a counter that rises to revoke the user's older
+ * tokens.
  */
 public final class Tokens {
 

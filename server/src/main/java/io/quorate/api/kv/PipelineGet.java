@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * A get in a pipeline. The size of its response is unknown until the key is read. If there is no
- * memory for the response, the key is read later, from a state that is at least as current.
+ * A get in a pipeline. The size of its response is unknown until the key is read. If no memory is
+ * free for responses, reading the key is put off until some is. The later read still meets the
+ * get's consistency level, because the replica's state only gets newer.
  */
 final class PipelineGet extends PipelineStep implements ReadCallback {
 
@@ -32,9 +33,9 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
 
     /**
      * Whether this get can wait to read its key until there is memory for the response. A read at a
-     * past revision cannot, because it runs in a thread pool that does not know how much memory is
-     * left. Nor can a bounded-staleness read, because its staleness is measured when the replica
-     * admits it, and would grow during the wait.
+     * past revision cannot wait, because it runs in a thread pool that does not know how much
+     * memory is left. A bounded-staleness read cannot wait either: the replica measures the
+     * staleness once, when it admits the read, and a wait would make that measurement out of date.
      */
     boolean mayBeHeld() {
         return request.level() instanceof ReadLevel.Current

@@ -8,9 +8,9 @@ import io.quorate.v1.PipelineResult;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sends a batch of pipeline results, and reports the operations to the metrics. It reads the clock
- * only once per batch, and reports two latencies: those of the batch's first read and first write,
- * which have waited longest.
+ * Sends a batch of pipeline results, and reports the operations to the metrics. To read the clock
+ * only once per batch, it reports just two latencies: that of the first read and that of the first
+ * write. These two operations have waited longest.
  */
 public final class PipelineResponder {
 

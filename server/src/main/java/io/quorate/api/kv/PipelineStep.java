@@ -115,7 +115,10 @@ abstract sealed class PipelineStep
         refused(status);
     }
 
-    /** An invalid or forbidden operation. It fails when its position in the stream is reached. */
+    /**
+     * An invalid or forbidden operation. It is queued like any other, and fails when its turn
+     * comes.
+     */
     static final class Refused extends PipelineStep {
 
         /** The approximate heap size of an error, with its details and stack trace. */
@@ -138,8 +141,9 @@ abstract sealed class PipelineStep
     }
 
     /**
-     * A placeholder for an operation whose keyspace this node does not know yet. It looks up the
-     * keyspace, and is then replaced by the operation's own step. Later operations wait until then.
+     * A placeholder for an operation whose keyspace this node does not know yet. The placeholder
+     * looks up the keyspace, and is then replaced by the step that runs the operation. Later
+     * operations in the stream wait for the lookup.
      */
     static final class Lookup extends PipelineStep {
 

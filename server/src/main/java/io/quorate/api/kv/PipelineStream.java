@@ -40,9 +40,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
-     * The stream delays get operations while this many bytes of results await the client. The limit
-     * is small, because the pipelines of other groups may share the gRPC stream, and their results
-     * would wait behind these.
+     * The stream delays gets while this many bytes of results wait for the client to read them. The
+     * limit is small because pipelines to other consensus groups can share the same gRPC stream.
+     * Their results would be stuck behind a large backlog of this pipeline's results.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 
@@ -276,8 +276,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the replica is fresh enough for a get's consistency level. Gets that may have to
-     * wait for memory are executed in request order, so that a later get never sees an older state.
+     * Called when the replica is fresh enough for a get's consistency level. Gets that can wait for
+     * memory read their keys in request order, so that no such get sees an older state than the get
+     * before it.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;

@@ -104,10 +104,11 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Normally the stream continues, and the error
-     * tells the client not to retry, because later operations may already have taken effect. But
-     * the stream ends if the write skipped a sequence number. That is an error only for a client
-     * whose exactly-once writes must apply in order.
+     * Reports a write that the state machine rejected. Normally the stream continues. The error
+     * then tells the client not to retry, because later operations may already have taken effect.
+     *
+     * <p>A client can ask that its exactly-once writes apply in the order of their sequence
+     * numbers. If such a write is rejected because an earlier number is missing, the stream ends.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

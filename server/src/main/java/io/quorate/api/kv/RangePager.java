@@ -66,14 +66,17 @@ final class RangePager {
     private final Bytes end;
 
     /**
-     * The page size if this read asks one partition for a single page, to be merged with the pages
-     * of other partitions. Otherwise 0.
+     * If nonzero, this read returns a single page, and this is the page's size in bytes. A range
+     * read that spans partitions fetches such pages from each partition, and merges them.
      */
     private final int bytesMax;
 
     private final CallMeter meter = CallMeter.ofCall();
 
-    /** How many wake-ups the task that sends pages has yet to handle; 0 if it is not running. */
+    /**
+     * How many calls of {@link #schedule} the task that sends pages has yet to handle; 0 if the
+     * task is not running.
+     */
     private final AtomicInteger scheduled = new AtomicInteger();
 
     /**
@@ -132,8 +135,8 @@ final class RangePager {
     }
 
     /**
-     * Checks permissions, and also refuses a read at a past revision that may belong to a deleted
-     * keyspace of the same name.
+     * Checks the permissions for a read at a past revision. Also refuses the read if the revision
+     * may date from an earlier keyspace that had the same name and was deleted.
      */
     private record SameKeyspaceGuard(
             ReadGuard rights, KeyspaceResolver names, String name, long revision)

@@ -74,9 +74,9 @@ public final class LeasesService implements LeasesGrpc.AsyncService {
     }
 
     /**
-     * Serves a stream of lease renewals, one at a time. The next request is read only after the
-     * previous response is queued, and is served only after that response has left the send buffer.
-     * So this node buffers at most one response for a client that does not read.
+     * Serves a stream of lease renewals, one at a time. After queuing a response, this node reads
+     * the next request. It serves that request only when the queued response has left the send
+     * buffer. So the node buffers at most one response for a client that does not read.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {

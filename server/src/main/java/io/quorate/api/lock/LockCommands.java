@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Builds the state machine commands for locks and elections. Each command may be repeated. */
+/** Builds the state machine commands for locks and elections. Each command is safe to retry. */
 final class LockCommands {
 
-    /** What {@link #enqueue} does with an entry that exists and has the right value already. */
+    /**
+     * Whether {@link #enqueue} rewrites a queue entry that already exists with the requested value.
+     */
     enum Existing {
         KEPT,
         REWRITTEN
@@ -69,7 +71,7 @@ final class LockCommands {
      * The command that removes an entry from a lock's queue, if the entry exists. The fencing token
      * {@code wireFence} identifies the entry. Throws a gRPC error if the token is invalid.
      *
-     * @param modRevision unless 0, the entry is removed only if it was last written then
+     * @param modRevision if nonzero, the entry is removed only if this is its mod revision
      */
     static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence, long modRevision) {
         if (modRevision < 0) throw GrpcErrors.invalid("mod_revision is over 2^63");
@@ -78,8 +80,8 @@ final class LockCommands {
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
         // A key without a lease id in its name is not a queue entry, and must not be deleted. For
-        // such a key, require create revision 0. That contradicts the other compare below, so the
-        // transaction deletes nothing.
+        // such a key, use a compare that makes the transaction fail: create revision 0. The
+        // transaction also requires the fencing token's create revision, which is never 0.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
         if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
@@ -106,9 +108,9 @@ final class LockCommands {
         long lease = LockQueue.lease(place.key()).orElse(0);
         if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // A real queue entry is attached to the lease whose id is in its name, so check that. An
-        // ordinary key may have a name of the same form, and the permission to lock must not allow
-        // changing such a key.
+        // Check that the key is a real queue entry: one that is attached to the lease whose id is
+        // in the key's name. An ordinary key can have a name of the same form, and the permission
+        // to lock must not let a user change an ordinary key.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));

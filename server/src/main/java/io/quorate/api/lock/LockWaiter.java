@@ -33,13 +33,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * One lock or campaign call, which joins a queue and waits until its entry is first. It watches
- * only the entry before its own, so when a client leaves the queue, only one call wakes. If the
- * client cancels the call, the entry stays until its lease ends, and the client may call again. A
- * waiting call costs one watch, so the limit on watches is also the limit on waiting calls.
+ * One lock or campaign call. The call adds an entry to the lock's queue, and waits until that entry
+ * is first. Each call watches only the entry just ahead of its own, so only one call wakes when a
+ * client leaves the queue. If the client cancels the call, the entry stays until its lease ends,
+ * and the client may call again. A waiting call costs one watch, so the limit on watches is also
+ * the limit on waiting calls.
  *
- * <p>A member that waits for an etcd client removes that client's entry itself when the call fails.
- * A removed member can no longer do that, so its call removes the entry here.
+ * <p>A member that serves etcd's lock API makes this call on behalf of its etcd client. If the call
+ * fails, that member normally deletes the client's entry. A member that was removed from the
+ * cluster can no longer do so, and this class then deletes the entry instead.
  *
  * <p>Runs on the event loop, except for the reads of the queue.
  */
@@ -62,13 +64,19 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private final long deadlineNanos;
     private LockQueue queue;
 
-    /** Whether {@link #queue} is in the request's keyspace, whose name is resolved first. */
+    /**
+     * Whether the request's keyspace has been looked up. Until then, {@link #queue} refers to the
+     * default keyspace.
+     */
     private boolean hasBegun;
 
     /** The create revision of this call's queue entry; 0 until the entry exists. */
     private long createRevision;
 
-    /** The entry's mod revision when this call took or found it; 0 if the call only waits. */
+    /**
+     * The mod revision of the queue entry when this call added or found it. 0 if the request names
+     * an entry from an earlier call, and only waits for that entry.
+     */
     private long modRevision;
 
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -116,11 +124,15 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         return !id.isEmpty() && service.isRemoved().test(new NodeId(id));
     }
 
-    /** Removes the entry, unless another call has taken it over, and then fails this call. */
+    /**
+     * Removes this call's queue entry, and then fails the call. The entry stays if another call
+     * with the same lease has taken it over by rewriting it.
+     */
     private void leave() {
         Command command =
                 LockCommands.dequeue(queue.keyspace(), fence(), waitingMember.getModRevision());
-        // The member turns this error into the one on which etcd's clients call another member.
+        // The removed member translates this error for its etcd client, into an error that makes
+        // the client try another member.
         StatusRuntimeException failure = service.group().failures().of(new Failure.NotConfirmed());
         StreamObserver<Outcome> left =
                 Observers.of(_ -> Responses.fail(call, failure), enqueuedCall::onError);
@@ -254,7 +266,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         enqueuedCall.onError(why);
     }
 
-    /** The response of a call that is in the queue, and does not hold the lock. */
+    /** Starts a response that describes this call's queue entry, with {@code held} still false. */
     private LockResponse.Builder response(ResponseHeader seen) {
         return LockResponse.newBuilder()
                 .setHeader(seen)

@@ -26,7 +26,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
      */
     interface Listener {
 
-        /** Whether a change is one that the caller waits for. */
+        /** Whether this listener is waiting for the given change. */
         default boolean matches(KeyEvent event) {
             return true;
         }

@@ -88,8 +88,8 @@ final class KeyOrderMerge {
     }
 
     /**
-     * Starts the merge. The first read asks each partition for twice its even share of the
-     * request's limit, which is nearly always enough to avoid a second read.
+     * Starts the merge. With a limit of L keys and N partitions, the first read asks each partition
+     * for about 2 * L / N keys. That is nearly always enough to avoid a second read.
      */
     void begin() {
         call.memory.hold(MEBIBYTES);

@@ -101,10 +101,12 @@ final class MergedCalls {
     }
 
     /**
-     * Adds up the partitions' descriptions into one for the keyspace. The header's revision is the
-     * sum of the partitions' revisions, so it is at least as high as each of them. An older client
-     * needs that: it caches one partition, and considers its cache current once the cache reaches
-     * the header's revision. A lower value could make a stale cache look current.
+     * Adds up the partitions' descriptions into one description of the keyspace.
+     *
+     * <p>The header's revision is the sum of the partitions' revisions, and so is never below the
+     * revision of any partition. Older clients rely on that. Such a client caches one partition,
+     * and considers its cache current once the cache reaches the header's revision. A lower
+     * revision could make a stale cache look current.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {

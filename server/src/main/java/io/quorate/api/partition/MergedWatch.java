@@ -38,8 +38,8 @@ final class MergedWatch {
 
     /**
      * The partitions whose last response had events. The next response of such a partition is
-     * relayed even if it has no events. The client may be buffering the events until a later
-     * response shows that their revision has no more.
+     * relayed even if it has no events. The reason is that a client may hold back a revision's
+     * events until a later response shows that it has received all of them.
      */
     private final Set<GroupId> hadEvents = new HashSet<>();
 
@@ -91,9 +91,9 @@ final class MergedWatch {
     }
 
     /**
-     * Relays one partition's response to the client, with a resume token for all partitions. May
-     * drop a response without events, which the client would take to mean that every partition is
-     * up to date.
+     * Relays one partition's response to the client, with a resume token for all partitions. A
+     * response without events is sometimes dropped, because the client would take it to mean that
+     * every partition is up to date.
      */
     private void pass(GroupId group, WatchResponse response) {
         through.put(group, response.getThrough());

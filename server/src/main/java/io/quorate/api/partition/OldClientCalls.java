@@ -24,18 +24,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Handles the calls of old clients to a partitioned keyspace. When a client before 0.4.0 sends a
- * request to partition 0, it means the whole keyspace. A 0.4.0 client sends the identical request
- * to mean partition 0 alone. The server cannot tell the two apart, so each response must be correct
- * for both, or the call must fail. Later clients set {@code knows_partitions}. Runs on the event
- * loop.
+ * Handles the calls of old clients to a partitioned keyspace. A client older than release 0.4.0
+ * sends a request to partition 0 when it means the whole keyspace. A 0.4.0 client sends the
+ * identical request when it means partition 0 alone. The server cannot tell the two apart, so it
+ * must give a response that is correct for both, or fail the call. Later clients avoid the
+ * ambiguity by setting {@code knows_partitions} in their requests. Runs on the event loop.
  */
 final class OldClientCalls {
 
     /**
-     * The delay between retries of an old client's get. Old clients misread revision 0, so this
-     * class advances a never-written partition to revision 1, and retries the get until the replica
-     * has applied that change.
+     * The delay between retries of an old client's get. Old clients take revision 0 to mean that
+     * the whole keyspace is empty. So this class advances a never-written partition to revision 1,
+     * and retries the get until the replica has applied that change.
      */
     private static final long RETRY_MILLIS = 25;
 
@@ -79,9 +79,11 @@ final class OldClientCalls {
 
     /**
      * Serves a get so that its response has a revision above 0, because an old kvctl takes revision
-     * 0 to mean an empty keyspace. Merely reporting revision 1 would make a watch that starts after
-     * it miss the first write. So a partition that was never written is really advanced to revision
-     * 1. The request to advance it has no effect if a write comes first.
+     * 0 to mean an empty keyspace. If the partition was never written, this method advances it to
+     * revision 1, and repeats the get. The request to advance has no effect if a write comes first.
+     *
+     * <p>Merely putting revision 1 in the response would not do. The first write would then also
+     * get revision 1, and a watch that starts after the reported revision would miss that write.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
         var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();

@@ -12,15 +12,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers a describe-keyspace request from a Java client before 0.5.0, for a keyspace that was
- * created with an initial revision above 0. The kvctl tool of those releases takes a nonzero
- * revision to mean that the keyspace has been written to, and then refuses an import that preserves
- * revisions. So until the first write, the response reports revision 0, as a 0.4.0 server does.
+ * Answers a describe-keyspace request from a Java client older than 0.5.0, for a keyspace that was
+ * created with an initial revision above 0. Until the keyspace's first write, the response reports
+ * revision 0, as a 0.4.0 server does. Otherwise the kvctl tool of those releases would conclude
+ * that the keyspace has been written to, and would refuse an import that preserves revisions.
  *
- * <p>This applies only to requests that go to group 1 and have no {@code context} field. Clients
- * send two other kinds of describe request, and both get the true revision. A lookup of the
- * keyspace's group has a {@code context}. A client-side cache sends its request to the keyspace's
- * own group, and would interpret a lower revision as lost writes.
+ * <p>This applies only to requests that go to group 1 (the metadata group) and have no {@code
+ * context} field. Clients send two other kinds of describe request, and both get the true revision.
+ * The first kind looks up which group holds the keyspace, and has a {@code context}. The second
+ * kind comes from a client-side cache, and goes to the keyspace's own group. The cache would
+ * interpret a lower revision as lost writes.
  */
 record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest request) {
 

@@ -33,8 +33,8 @@ final class PartRequests {
     }
 
     /**
-     * The groups of the partitions to read. Omits a partition that the client wants at revision 0:
-     * it has no keys at that revision, and a read cannot ask for revision 0.
+     * The groups of the partitions to read. Omits a partition that the client wants at revision 0.
+     * Such a partition had no keys yet, and a read cannot ask for revision 0.
      */
     List<GroupId> groups() {
         return keyspace.groups().stream()

@@ -49,9 +49,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the partitions that hold a call's keys, and splits the call among them. The keys decide the
- * route, whichever partition's group the call names. So a client cannot write a key to the wrong
- * partition, or read only one partition by mistake. Runs on the event loop.
+ * Finds the partitions that hold a call's keys, and splits the call among them. Each partition is a
+ * consensus group. A call is routed by its keys, even if the client addressed it to another
+ * partition's group. So a client cannot write a key to the wrong partition, or read only one
+ * partition by mistake. Runs on the event loop.
  */
 public final class PartitionSplitter implements CallSplitter {
 
@@ -168,8 +169,8 @@ public final class PartitionSplitter implements CallSplitter {
 
     /** Plans how to serve a call across groups; empty if {@code group} can serve it alone. */
     private <Q, A> Optional<Plan<A>> plan(GroupId group, MethodDescriptor<Q, A> method, Q request) {
-        // A group that has lost its data cannot delete its own keyspace. Send the request to group
-        // 1, which lists all keyspaces.
+        // A group that has lost its data cannot serve the request to delete its keyspace. Send the
+        // request to group 1, which lists all keyspaces.
         if (request instanceof DeleteKeyspaceRequest && directory.get().isLost(group))
             return passed(group, GroupId.FIRST, method, request);
         if (request instanceof DescribeKeyspaceRequest describe) {

@@ -85,10 +85,12 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
     }
 
     /**
-     * Sets the header's revision for a client that does not know about partitions, and would take
-     * revision 0 to mean an empty keyspace. Uses the lowest nonzero revision of any partition, and
-     * sets the header's group to that partition's group. The client's session records the group and
-     * the revision together, so the two must match.
+     * Puts a nonzero revision in the header, if any partition has one. A merged response normally
+     * has revision 0, but a client that predates partitions takes 0 to mean an empty keyspace.
+     *
+     * <p>This method picks the partition with the lowest nonzero revision, and copies both its
+     * revision and its group id into the header. The group id is needed because the client's
+     * session remembers each revision as a revision of the group that the header names.
      */
     private static void nameLowestRevision(
             ResponseHeader.Builder header, List<ResponseHeader> parts) {

@@ -102,8 +102,9 @@ final class SplitCall<A> {
     }
 
     /**
-     * Sends a request to one group, and reads the responses only as fast as the client reads. When
-     * that inner call ends, the client's call ends too.
+     * Sends a request to one group, and passes each response to {@code each}. The group's responses
+     * are read only as fast as the client reads its own. When the call to the group ends, the
+     * client's call ends too.
      */
     <Q> void relay(GroupId group, MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         start(

@@ -1,6 +1,7 @@
 /**
- * Serves a keyspace that is spread over several groups. It passes each call to the partitions that
- * hold its keys, and merges their responses. It must not know where a group lives, or read a store.
- * Begin with {@link io.quorate.api.partition.PartitionSplitter}.
+ * Serves a keyspace that is split into partitions, each with its own consensus group. This package
+ * passes each call to the partitions that hold the call's keys, and merges their responses. It must
+ * not know which nodes host a group, or read a store. Begin with {@link
+ * io.quorate.api.partition.PartitionSplitter}.
  */
 package io.quorate.api.partition;

@@ -5,9 +5,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Limits the total bytes of the pages being fetched for one quorum keyspace's range reads. Further
- * reads wait instead of being refused. A page's size is not known in advance, so it is estimated
- * from the previous page. Used on the event loop.
+ * Limits the total bytes of the pages being fetched for one quorum keyspace's range reads. At the
+ * limit, further reads wait instead of being refused. A page's size is not known in advance, so it
+ * is estimated from the previous page. Used on the event loop.
  */
 final class PageWindow {
 
@@ -28,9 +28,9 @@ final class PageWindow {
     private boolean isAdmitting;
 
     /**
-     * Queues a page read until its estimated size fits the limit on bytes in flight.
+     * Queues a page read, which starts once the estimated bytes in flight are below the limit.
      *
-     * @param lastPageBytes the size of the same range's previous page; 0 for its first
+     * @param lastPageBytes the size of the same range's previous page; 0 for the range's first page
      * @param read starts the read. It is passed a callback to run once, when the read ends
      */
     void submit(long lastPageBytes, Consumer<Runnable> read) {
@@ -43,7 +43,7 @@ final class PageWindow {
         latestPageBytes = pageBytes;
     }
 
-    /** Starts queued reads while their pages fit the byte limit. A nested call does nothing. */
+    /** Starts queued reads until the byte limit is reached. A reentrant call does nothing. */
     private void admit() {
         if (isAdmitting) return;
         isAdmitting = true;

@@ -40,9 +40,11 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
 
     /**
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
-     * replica. The limits ({@code keyspace}) and the replica set ({@code decided}) are parameters
-     * because the replica's own copies may be stale. A change to them is first applied in group 1
-     * (the metadata group), and reaches the replica a moment later.
+     * replica.
+     *
+     * <p>The caller passes in the limits ({@code keyspace}) and the replica set ({@code decided}),
+     * because the replica's own copies of these settings may be stale. Group 1 (the metadata group)
+     * applies a change of the settings first, and the replica learns of it a moment later.
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {

@@ -28,8 +28,9 @@ import java.util.function.BiFunction;
 
 /**
  * A pipeline call to a quorum keyspace. The call carries exactly one batch, whose operations are
- * served independently, in any order. A second batch is not allowed: it would have to wait for the
- * first, so its writes might take effect after they had timed out. Runs on the event loop.
+ * served independently, in any order. A second batch is not allowed, because it would have to wait
+ * for the first. Its writes could then time out while waiting, and still take effect afterwards.
+ * Runs on the event loop.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 

@@ -23,9 +23,9 @@ import java.util.Optional;
 final class RingRangeStream {
 
     /**
-     * The initial and minimum number of keys per read in a range with a delimiter, which lists keys
-     * with a common prefix as one folder. It is small because the next keys may all belong to one
-     * folder, which yields only one result.
+     * How many keys the first read asks for in a range with a delimiter. Later reads ask for at
+     * least as many. Such a range returns all keys with a common prefix as one result, a folder.
+     * The number is small because fetching many keys of the same folder would be wasted work.
      */
     private static final int KEYS_AFTER_FOLDER = 4;
 

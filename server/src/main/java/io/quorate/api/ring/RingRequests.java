@@ -86,8 +86,9 @@ public final class RingRequests {
     }
 
     /**
-     * The ring configuration that a request asks for. It builds on the configuration that the ring
-     * is changing to, if a change is pending, or else on the current one.
+     * The replicas and quorum settings that a request to alter a keyspace asks for. The request is
+     * applied to the current configuration or, if a change is already pending, to the result of
+     * that change.
      *
      * @param hosts gives the members that may get a replica. It is called only if replicas have to
      *     be placed

@@ -34,8 +34,9 @@ import java.util.function.Consumer;
 public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
 
     /**
-     * The largest receipt (the report of which replicas took part) in an error. Errors travel in
-     * headers, which have only 8 KiB.
+     * The most bytes of a receipt (the report of which replicas took part) that is attached to an
+     * error. A larger receipt is left out, because errors travel in gRPC headers, which hold only 8
+     * KiB.
      */
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
 

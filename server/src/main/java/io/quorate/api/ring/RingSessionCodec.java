@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Converts a session's state in one quorum keyspace to and from its part of the session token. */
+/** Encodes and decodes the part of a session token that belongs to one quorum keyspace. */
 final class RingSessionCodec {
 
     private RingSessionCodec() {}

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * loop.
  *
  * @param keyspace the keyspace as it was created
- * @param epochs supplies the cluster's current epoch
- * @param ring the ring as this node knows it now
+ * @param epochs supplies the cluster's current {@link #epoch}
+ * @param ring the keyspace's replica set and quorum settings, as this node knows them now
  * @param up this node, and the peers that seem to be up
  * @param isRemoved whether this node was removed from the cluster
  * @param limits the keyspace's current limits

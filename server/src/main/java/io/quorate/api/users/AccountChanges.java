@@ -37,8 +37,9 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Changes and reads users and roles in group 1. Runs on the event loop. If another member leads
- * that group, {@code otherLeader} is a channel to that member's peer port.
+ * Changes and reads users and roles, which are stored in consensus group 1. Runs on the event loop.
+ * If another member leads that group, {@code otherLeader} supplies a channel to that member's peer
+ * port.
  */
 public record AccountChanges(
         EventLoop loop,
@@ -132,9 +133,10 @@ public record AccountChanges(
 
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
-        // Quorate creates root automatically, so an etcd client's "add user root" only sets root's
-        // password, and arrives here. An empty hash would look as if root had never been added. So
-        // if the client gives no password, store the NO_PASSWORD marker instead.
+        // In etcd, a client adds the user root before it enables authentication. Quorate creates
+        // root automatically, with an empty password hash, so "add user root" arrives here and only
+        // sets the password. If the client gives no password, store the NO_PASSWORD marker. With an
+        // empty hash, it would look as if the client had never added root.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->

@@ -33,8 +33,9 @@ public final class WatchService implements WatchGrpc.AsyncService {
 
     /**
      * Lets the etcd API ask a watch for a progress notification. The etcd API stores a callback
-     * under this context key. When this service opens a watch, it passes the callback a trigger.
-     * Running the trigger makes the watch report its progress soon.
+     * under this context key. When this service opens a watch, it calls the callback with a {@code
+     * Runnable}. Whenever the etcd API runs that {@code Runnable}, the watch soon sends a progress
+     * notification.
      */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});

@@ -28,9 +28,9 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /**
- * Connects one watch to its client. It first waits, by means of a read, until this node has reached
- * the watch's start revision. The group's {@code WatchHub} then sends events as fast as the client
- * reads them. Runs on the event loop.
+ * Connects one watch to its client. Before the watch opens, a read waits until this node has caught
+ * up to the watch's starting point. The group's {@code WatchHub} then sends events as fast as the
+ * client reads them. Runs on the event loop.
  */
 final class WatchStream implements WatchSink {
 

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches the wire form of watch events for all groups of a node. Watches of the same key get the
- * same event one after the other, so it is usually encoded only once. Used on the event loop.
+ * Caches the protobuf form of watch events for all groups of a node. An event goes to all watches
+ * of its key in quick succession, so each event is usually encoded only once. Used on the event
+ * loop.
  */
 public final class WireEventCache {
 

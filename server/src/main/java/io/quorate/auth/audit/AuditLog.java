@@ -7,9 +7,10 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AuditLog {
 
     /**
-     * The most heap for remembering pipelined operations until their results arrive and can be
-     * logged. A follower that forwards a pipeline may receive many operations before the first
-     * result. Operations beyond the limit get no audit line, and are counted as lost lines.
+     * The most heap for pipelined operations that wait for their results. An operation is logged
+     * only when its result arrives, and a follower that forwards a pipeline may receive many
+     * operations before the first result. Operations beyond the limit get no audit line, and are
+     * counted as lost lines.
      */
     private static final long PENDING_BYTES_MAX = 16 << 20;
 

@@ -16,7 +16,8 @@ import java.util.Set;
 
 /**
  * A file of lines that another program may rename, remove or truncate at any time, as logrotate
- * does. Lines go to the file that has the name now. One thread at a time uses it.
+ * does. Each append goes to whichever file is at the path at that moment. Only one thread at a time
+ * may use this object.
  */
 final class RotatedFile {
 

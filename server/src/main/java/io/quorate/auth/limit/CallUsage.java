@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * How much of its user's limits one call uses. Requests arrive on the event loop and responses on
- * any thread, so the lock of the user's {@code UserUsage} guards this object.
+ * Tracks what one call counts toward its user's limits. Requests arrive on the event loop and
+ * responses on any thread, so this object is guarded by the lock of the user's {@code UserUsage}.
  */
 public final class CallUsage {
 
@@ -39,7 +39,10 @@ public final class CallUsage {
         this.connection = RemoteEnd.of(call).address();
     }
 
-    /** Counts a request, or else returns its refusal. */
+    /**
+     * Counts a request toward the user's limits. If a limit is reached, returns the error to send
+     * instead.
+     */
     public Optional<StatusRuntimeException> admit(
             Object request, RequestCost.Kind kind, CallMeter meter) {
         RequestCost cost = RequestCost.of(kind, request, meter);

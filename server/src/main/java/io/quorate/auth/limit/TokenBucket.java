@@ -3,8 +3,8 @@ package io.quorate.auth.limit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token bucket. It may go into debt, so a request of any size passes, and the next one waits
- * longer. Not thread-safe.
+ * A token bucket whose balance can go negative. While the bucket has any token, a request of any
+ * size passes. The next request must then wait until the debt is paid off. Not thread-safe.
  */
 public final class TokenBucket {
 

@@ -27,7 +27,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The public keys of an identity provider, by their ids and thumbprints (RFC 7638). Immutable.
+ * The public keys of an identity provider. Each is stored under its key id combined with its
+ * thumbprint (a hash of the key, RFC 7638). Immutable.
  *
  * @param ignored the provider's unusable keys, each with the reason
  */
