@@ -68,7 +68,10 @@ final class CommandErrors {
         };
     }
 
-    /** Reports a failure of standard output, unless its reader has merely closed the pipe. */
+    /**
+     * Reports a failure to write to standard output, and returns the exit code. Prints nothing if
+     * the program that reads the output has merely closed the pipe.
+     */
     static int report(Streams streams, Streams.BrokenStream broken) {
         if (!broken.readerIsGone()) {
             streams.error(

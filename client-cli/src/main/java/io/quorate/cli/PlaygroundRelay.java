@@ -77,7 +77,10 @@ final class PlaygroundRelay {
         }
     }
 
-    /** Copies bytes in one direction. Closes both sockets when one ends, or the link is cut. */
+    /**
+     * Copies bytes in one direction. Closes both sockets when either connection ends, or when the
+     * simulated partition cuts the link.
+     */
     private void forward(Socket from, Socket to) {
         var opening = new StringBuilder();
         byte[] buffer = new byte[BUFFER_BYTES];

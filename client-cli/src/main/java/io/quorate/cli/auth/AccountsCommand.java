@@ -17,8 +17,9 @@ abstract class AccountsCommand extends Subcommand {
     }
 
     /**
-     * Prints the result; {@code more} adds JSON fields. Warns about each keyspace whose consensus
-     * group has not stored the change yet, because the old permissions may still apply there.
+     * Prints the result of an account change; {@code more} adds JSON fields. Warns about each
+     * keyspace whose consensus group has not stored the change yet, because the old permissions may
+     * still apply in that keyspace.
      */
     final int report(AccountsResult result, String text, Consumer<Json> more) throws IOException {
         List<String> lagging = result.laggingKeyspaces();

@@ -17,7 +17,10 @@ final class Age {
 
     private Age() {}
 
-    /** Throws {@code IllegalArgumentException} unless {@code age} runs and takes the recipients. */
+    /**
+     * Throws {@code IllegalArgumentException} unless {@code age} runs and accepts the recipients
+     * (the public keys to encrypt to).
+     */
     static void check(List<String> recipients) {
         // Reject a secret key here: age would quote it in its error message, which may be logged.
         if (recipients.stream().anyMatch(key -> key.contains("AGE-SECRET-KEY-")))

@@ -34,9 +34,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Writes a backup. It snapshots all consensus groups before it writes any of them, so that no
- * cross-group transaction is only partly included. Each quorum (leaderless) keyspace is snapshotted
- * later, just before it is written.
+ * Writes a backup. Takes the snapshots of all consensus groups first, and downloads them
+ * afterwards, so that no cross-group transaction is only partly included. The snapshot of a quorum
+ * (leaderless) keyspace is taken later, just before that keyspace is downloaded.
  */
 final class Backup {
 
@@ -57,9 +57,9 @@ final class Backup {
     }
 
     /**
-     * How long cross-group transactions may be paused, for each successive attempt to snapshot all
-     * groups. The pause must last until each member has flushed its store for the snapshot. It need
-     * not cover the hashing of the snapshot's files.
+     * The time limits for pausing cross-group transactions, one limit for each attempt to snapshot
+     * all groups. The pause must last until each member has flushed its store for the snapshot. The
+     * pause can end while members are still hashing the snapshot's files.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -101,7 +101,7 @@ final class Backup {
         return saved;
     }
 
-    /** One warning per keyspace whose backup may lack acknowledged writes; empty if none may. */
+    /** One warning for each keyspace whose backup may lack acknowledged writes. */
     List<String> doubts() {
         return doubts;
     }
@@ -226,9 +226,9 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // Stop retrying if the snapshots disagree exactly as before, with no transaction open.
-            // The cluster's own data must then be inconsistent: a recovery from a lost majority has
-            // left some transactions applied in only some of their groups.
+            // Stop retrying if no transaction was open and the snapshots still disagree exactly as
+            // in the previous attempt. Then the cluster's own data is inconsistent: a recovery from
+            // a lost majority has left some transactions applied in only some of their groups.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
@@ -309,7 +309,8 @@ final class Backup {
 
     /**
      * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
-     * an election. Skips that wait if it has already failed for an earlier group of this backup.
+     * an election. Does not wait if the snapshot of an earlier group in this backup already may
+     * lack acknowledged writes.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {
@@ -337,7 +338,10 @@ final class Backup {
         }
     }
 
-    /** Whether retrying elsewhere is useless: the keyspace is deleted, or Ctrl-C was pressed. */
+    /**
+     * Whether a retry on another member is useless, because the keyspace is deleted or Ctrl-C was
+     * pressed.
+     */
     static boolean isFinal(KvException why) {
         return hasEnded(why) || why.reason() == Reason.CANCELLED;
     }
@@ -363,9 +367,9 @@ final class Backup {
     }
 
     /**
-     * A group's status, from the first member that answers and is already in the group's
-     * membership. If all members that answer are still joining the group, the status from one of
-     * those.
+     * Asks the members in turn for a group's status, and returns the first response from a member
+     * that already belongs to the group. If every member that answers is still joining the group,
+     * returns the last response.
      */
     private MemberStatus status(KvClient group) {
         List<KvException> failures = new ArrayList<>();

@@ -107,7 +107,8 @@ abstract class BackupCheckCommand extends KvctlCommand {
     }
 
     /**
-     * Returns the exit code. {@code scratch} is an empty directory, which is deleted afterwards.
+     * Does the command's work on the backup, and returns the exit code. {@code scratch} is an empty
+     * temporary directory, which is deleted afterwards.
      */
     abstract int run(Source source, Path scratch) throws IOException;
 

@@ -20,8 +20,9 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * Identifies the cluster and the history (timeline) that a backup comes from. The manifest is
- * stored beside the backup as plain text, even if the backup is encrypted.
+ * Identifies the cluster and the history that a backup comes from. A history is a timeline of the
+ * cluster's data; each restore or failover begins a new history. The manifest is stored beside the
+ * backup as plain text, even if the backup is encrypted.
  *
  * @param sequence the backup's sequence number: one more than the highest at the destination when
  *     the backup began
@@ -30,7 +31,8 @@ import java.util.zip.CRC32C;
  * @param revision the backup's revision in the first consensus group
  * @param lineage the cluster's histories, oldest first; empty before cluster version 10
  * @param revisions the revisions of the other groups in the backup, by group number
- * @param forks the earlier backups of this history that have writes which this one lacks
+ * @param forks the earlier backups of this history that have writes which this backup lacks,
+ *     because the cluster's disks were rolled back in between
  */
 record BackupManifest(
         long sequence,
@@ -52,7 +54,10 @@ record BackupManifest(
         }
     }
 
-    /** The history id shown for a history that has no id, and for a backup without a manifest. */
+    /**
+     * The placeholder that users see instead of a history (timeline) id, if the history has no id
+     * or the backup has no manifest.
+     */
     static final String UNKNOWN = "unknown";
 
     /** The size limit for reading a manifest: about six times the size of the largest valid one. */
@@ -95,8 +100,9 @@ record BackupManifest(
     }
 
     /**
-     * Whether two backups come from the same history. Also compares the cluster ids, which are the
-     * only way to tell apart histories that have no id.
+     * Whether two backups come from the same history (timeline). Old releases gave histories no id,
+     * and such histories can be told apart only by their cluster ids. So the cluster ids must match
+     * too.
      */
     boolean isOfSameHistory(BackupManifest other) {
         return clusterId == other.clusterId && history().equals(other.history());
@@ -108,8 +114,8 @@ record BackupManifest(
     }
 
     /**
-     * The index of this backup's history in {@code other}, a cluster's list of histories; empty if
-     * the history is not in the list or has no id.
+     * The index of this backup's history (timeline) in {@code other}, which lists a cluster's
+     * histories. Empty if this backup's history is not in the list, or has no id.
      */
     OptionalInt positionIn(List<History> other) {
         if (!hasId()) return OptionalInt.empty();

@@ -97,10 +97,11 @@ final class BackupRestoreCommand extends BackupCheckCommand {
     }
 
     /**
-     * The default for {@code --revision-floor}, the highest revision that clients may have seen.
-     * After an earlier restore, clients may have seen higher revisions on another history
-     * (timeline) than this backup's. So this returns the highest revision in the destination's
-     * backups of other histories; empty if the backup to restore already reaches it.
+     * Computes the default for {@code --revision-floor}, which tells kvd the highest revision that
+     * clients may have seen. If the cluster was restored before, clients may have seen higher
+     * revisions on a different history (timeline) than this backup's. So this method returns the
+     * highest revision among the destination's backups of other histories. Empty if that revision
+     * is not above the highest revision of the backup to restore.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

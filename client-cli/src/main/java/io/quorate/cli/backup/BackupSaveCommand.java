@@ -184,7 +184,8 @@ final class BackupSaveCommand extends Subcommand {
 
     /**
      * The cluster's current and earlier histories (timelines); empty if the request fails. The
-     * error is ignored because the snapshot that follows will fail with a more precise one.
+     * failure is ignored, because the snapshot request that follows will fail too, with a more
+     * precise error.
      */
     private static List<Lineage.History> historiesIfKnown(KvClient client) {
         try {
@@ -195,12 +196,14 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * Throws if a restore or failover began a new history (timeline) during the backup. A backup
-     * whose revision is above the current history's starting revision is accepted. That test is too
-     * strict alone: the loss of a consensus group begins a history without raising the revision, so
-     * a later backup can still be at the starting revision. A backup is therefore also accepted if
-     * the cluster's list of histories still equals {@code before}, which was read before the
-     * backup.
+     * Throws if a restore or failover began a new history (timeline) during the backup.
+     *
+     * <p>A backup is accepted if its revision is above the revision at which the current history
+     * began. But a valid backup can also be exactly at that revision, because the loss of a
+     * consensus group begins a history without raising the revision. So a backup is also accepted
+     * if the cluster's list of histories has not changed during the backup.
+     *
+     * @param before the cluster's list of histories, read before the backup began
      */
     private static void requireInCurrentHistory(
             long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {

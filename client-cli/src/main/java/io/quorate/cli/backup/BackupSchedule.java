@@ -67,9 +67,10 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
 
     /**
      * The time until the next backup is due. Ignores backups dated in the future, since one wrong
-     * clock would otherwise stop all backups until that date. While the cluster's history
-     * (timeline) has no id, stored backups cannot be matched to the cluster, so only the last
-     * backup that this process saved counts.
+     * clock would otherwise stop all backups until that date.
+     *
+     * <p>Stored backups are matched to the cluster by the id of its history (timeline). While the
+     * cluster has no such id, the time counts from the last backup that this process saved.
      */
     private Duration timeUntilDue(Retention found, Optional<Entry> saved) {
         metrics.setForeign(found.foreign().size());

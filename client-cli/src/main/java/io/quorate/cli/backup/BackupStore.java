@@ -32,18 +32,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The backups at a destination. Each backup is three files, written in this order: NAME.manifest,
- * NAME, and NAME.sha256. The checksum file is written only after NAME was read back and verified.
- * So an unverified upload does not count as a backup, and its manifest still shows which cluster
- * left it behind. One thread uses a store at a time.
+ * The backups at a destination. Not thread-safe.
+ *
+ * <p>Each backup is three files, written in this order: NAME.manifest, NAME, and NAME.sha256. The
+ * manifest comes first, so that even a failed upload shows which cluster it came from. The checksum
+ * file is written only after NAME was read back and verified, so that an unverified upload does not
+ * count as a backup.
  */
 final class BackupStore implements AutoCloseable {
 
     /**
-     * A backup, or the leftover files of an incomplete one. A backup has every write that was
+     * A backup, or the leftover files of an incomplete backup. A backup has every write that was
      * acknowledged before {@code time}, if the saving machine's clock was right.
      *
-     * @param manifest empty if it is missing, as with backups of 0.4.0, or cannot be read
+     * @param manifest empty if the manifest file cannot be read or is missing; release 0.4.0 wrote
+     *     no manifests
      * @param isComplete whether both the data file and its checksum file exist
      */
     record Entry(
@@ -263,9 +266,9 @@ final class BackupStore implements AutoCloseable {
     }
 
     /**
-     * Deletes entries of the last listing, and returns the names of the complete backups among
-     * them. Deletes the checksum file first, so that a partly deleted backup does not count as
-     * complete, and the manifest last.
+     * Deletes the given backups and leftovers, which must come from the last listing. Returns the
+     * names of the complete backups among them. Each backup's checksum file is deleted first, so
+     * that a partly deleted backup does not count as complete. The manifest is deleted last.
      */
     List<String> delete(List<Entry> entries) throws IOException {
         for (Entry entry : entries) requireReadableManifest(entry);
@@ -280,8 +283,9 @@ final class BackupStore implements AutoCloseable {
     }
 
     /**
-     * Refuses to delete a backup whose manifest could not be downloaded: only the manifest says
-     * where a backup comes from, so this one might be the newest backup of a running cluster.
+     * Refuses to delete a backup whose manifest could not be downloaded. Only the manifest says
+     * which cluster a backup comes from, so the backup might be the newest backup of a running
+     * cluster.
      */
     private void requireReadableManifest(Entry entry) throws IOException {
         IOException failed = unreadable.get(entry.name());

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The file NAME.sha256 beside a backup. People also write it themselves, with other tools. */
+/**
+ * Reads and writes the checksum file NAME.sha256 beside a backup. The reader accepts several
+ * formats, because users also create this file with other tools.
+ */
 final class ChecksumFile {
 
     /**

@@ -37,13 +37,14 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
      * Takes a snapshot at a member that has applied the revision {@code acknowledged}, preferably
-     * the leader. If there is no such member, uses a member that has applied at least one entry,
-     * preferably the first endpoint that answered. A member whose snapshot fails is passed over.
+     * the leader. If there is no such member, uses a member that has applied at least one log
+     * entry, preferably the first endpoint that answered. If the snapshot fails because of the
+     * member's own state, such as a full disk, tries another member.
      *
      * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
-     *     confirmed one
+     *     confirmed such a revision
      * @param atOnce how many snapshots are taken at once; the timeout is multiplied by this number
-     * @throws IOException if no member that answers has applied any entry
+     * @throws IOException if none of the members that answer has applied a log entry
      */
     HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
         Map<String, KvException> failures = new LinkedHashMap<>();

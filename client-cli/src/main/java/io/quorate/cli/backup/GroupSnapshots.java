@@ -89,8 +89,11 @@ final class GroupSnapshots implements AutoCloseable {
 
     /**
      * The pairs of groups whose snapshots disagree about the transactions that span both groups.
-     * Deleted groups are ignored. The backup covers only the groups listed in the first group's
-     * snapshot, so a group created after that snapshot counts as having no transactions.
+     * Deleted groups are ignored.
+     *
+     * <p>The backup covers only the groups that existed when group 1 was snapshotted. A group
+     * created later is missing from the backup, so any transaction with that group counts as a
+     * disagreement.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

@@ -20,8 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A snapshot of one group, which a member keeps on its disk until kvctl has downloaded it. {@code
- * doubt} says why it may lack acknowledged writes; empty if it has them all.
+ * A snapshot of one group, which a member keeps on its disk until kvctl has downloaded the
+ * snapshot.
+ *
+ * @param doubt why the snapshot may lack acknowledged writes; empty if the snapshot is complete
  */
 record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String> doubt)
         implements AutoCloseable {

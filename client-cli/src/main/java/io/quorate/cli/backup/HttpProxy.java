@@ -74,7 +74,10 @@ record HttpProxy(String host, int port, Optional<String> login) {
         return connection;
     }
 
-    /** Gives the password once, because repeating a wrong one may lock its account. */
+    /**
+     * Sends the password to the proxy only once, because retries with a wrong password could lock
+     * the user's account.
+     */
     private static final class ProxyAuthenticator extends Authenticator {
 
         private final String[] userAndPassword;

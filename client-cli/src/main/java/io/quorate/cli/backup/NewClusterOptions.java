@@ -96,8 +96,9 @@ final class NewClusterOptions {
     }
 
     /**
-     * The flags for the trial restore, in which kvd validates these options by acting as the new
-     * cluster's first member on this machine.
+     * The kvd flags for the trial restore, which checks a backup on this machine. The flags make
+     * kvd act as the new cluster's first member, so that kvd also validates the options of this
+     * class.
      *
      * @throws IllegalArgumentException if the members are malformed
      */
@@ -140,8 +141,8 @@ final class NewClusterOptions {
                 initialLearners
                         .map(names -> List.of(names.strip().split("\\s*,\\s*", -1)))
                         .orElseGet(() -> savedLearners(saved, addresses));
-        // A member that is not in the backup joins the site (data center) of the voters that are in
-        // the backup. Otherwise the new member would form a site of its own.
+        // A member that is not in the backup needs a site (data center). Use the site of the voters
+        // that are kept from the backup, or the new member would form a site of its own.
         String primarySite =
                 saved.stream()
                         .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())
@@ -158,7 +159,10 @@ final class NewClusterOptions {
         return members;
     }
 
-    /** The saved learners stay learners, unless the new cluster would then have no voter. */
+    /**
+     * The new cluster's learners: the members that are learners in the backup. Empty if the new
+     * cluster would otherwise have no voter.
+     */
     private static List<String> savedLearners(List<Member> saved, Map<String, Address> addresses) {
         List<String> learners = saved.stream().filter(Member::isLearner).map(Member::id).toList();
         return learners.containsAll(addresses.keySet()) ? List.of() : learners;

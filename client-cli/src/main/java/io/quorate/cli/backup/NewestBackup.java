@@ -10,18 +10,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Finds the newest backup at a destination: the one that descends from all the others. */
+/**
+ * Finds the newest backup at a destination: the backup whose data is a later state of every other
+ * backup's data.
+ */
 final class NewestBackup {
 
-    /** How far the clock that saved a backup may be ahead before its time counts as wrong. */
+    /**
+     * How far in the future a backup's timestamp can lie and still be trusted. This allows for
+     * clock skew between machines.
+     */
     private static final Duration CLOCK_OFFSET_MAX = Duration.ofMinutes(5);
 
     private NewestBackup() {}
 
     /**
-     * Returns the last backup of the list, if it is certainly the newest. Empty if the backups come
-     * from unrelated or forked histories (timelines). Also empty if the last of several backups has
-     * no manifest, so that only its timestamp orders it, and that timestamp lies in the future.
+     * Returns the last backup of the list, if that backup is certainly the newest. The result is
+     * empty in two cases:
+     *
+     * <ul>
+     *   <li>The backups come from unrelated or forked histories (timelines of a cluster's data).
+     *   <li>There are several backups, and the last has no manifest and a timestamp in the future.
+     *       Without a manifest, only the timestamp can order a backup.
+     * </ul>
      *
      * @param backups oldest first, and at least one
      */
@@ -38,9 +49,9 @@ final class NewestBackup {
     private static boolean precedes(Entry backup, Entry last, List<Entry> all) {
         BackupManifest newest = last.manifest().orElseThrow();
         if (backup.manifest().isEmpty()) {
-            // Only old releases wrote no manifests. So a backup without one counts as older only if
-            // the cluster once ran such a release, and the backup's timestamp is earlier than that
-            // of every backup with a manifest.
+            // A backup without a manifest comes from an old release. Such a backup counts as older
+            // than the last backup only if the cluster once ran an old release, and the backup's
+            // timestamp is earlier than that of every backup with a manifest.
             return isUpgraded(newest)
                     && all.stream()
                             .filter(entry -> entry.manifest().isPresent())
@@ -59,14 +70,15 @@ final class NewestBackup {
      * Whether {@code newest} is a later state of the same data as {@code earlier}, so that a
      * restore should prefer {@code newest}.
      *
-     * <p>Each restore or failover begins a new history (timeline), which branches off the old one
-     * at some revision. If {@code earlier} is from such an old history, the result is false when:
+     * <p>Each restore or failover begins a new history (timeline), which branches off the old
+     * history at some revision. If {@code earlier} is from such an old history, the result is false
+     * when:
      *
      * <ul>
-     *   <li>it was saved after the new history's first backup, which shows that the old cluster
-     *       kept running; or
-     *   <li>it has writes that a restore left out. Writes lost in a failover do not count, because
-     *       the same cluster continued.
+     *   <li>{@code earlier} was saved after the new history's first backup, which shows that the
+     *       old cluster kept running; or
+     *   <li>{@code earlier} has writes that a restore left out. Writes lost in a failover do not
+     *       count, because the same cluster continued.
      * </ul>
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {

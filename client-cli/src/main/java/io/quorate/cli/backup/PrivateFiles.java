@@ -18,7 +18,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Makes the files of a backup. Only their owner can read them, because they hold the whole store.
+ * Creates and writes backup files. Only the file's owner can read such a file, because a backup
+ * holds all of the cluster's data.
  */
 public final class PrivateFiles {
 

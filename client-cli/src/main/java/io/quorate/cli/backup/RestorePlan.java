@@ -97,9 +97,9 @@ final class RestorePlan {
     }
 
     /**
-     * The TLS directory for the nodes, if any. One is required if the backup has user
-     * authentication enabled and a peer address is not loopback, because kvd then refuses to start
-     * without TLS.
+     * The TLS directory for the nodes, if any. The nodes need a TLS directory if the backup has
+     * user authentication enabled and some peer address is not loopback, because kvd then refuses
+     * to start without TLS.
      */
     private Optional<String> tlsDirectory() {
         boolean isNeeded =

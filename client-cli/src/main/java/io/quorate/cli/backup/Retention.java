@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * Decides which backups at a destination are a cluster's own, and which of those have expired. All
- * others are foreign: a save neither counts nor deletes them.
+ * Decides which backups at a destination belong to a given cluster, and which of that cluster's
+ * backups have expired. All other backups are called foreign: {@code kvctl backup save --keep}
+ * neither counts nor deletes foreign backups.
  */
 final class Retention {
 
@@ -31,8 +32,8 @@ final class Retention {
     private final List<BackupManifest> afterForks;
 
     /**
-     * @param cluster the cluster's histories and current revision; that revision must be at least
-     *     the revision of the cluster's newest backup
+     * @param cluster the cluster's histories (timelines) and its current revision, which must not
+     *     be lower than the revision of the cluster's newest backup
      * @param entries the backups and the leftovers of failed uploads, oldest first
      */
     Retention(Lineage cluster, List<Entry> entries) {
@@ -61,15 +62,18 @@ final class Retention {
         return BackupManifest.historyOf(cluster.histories());
     }
 
-    /** Whether the cluster's history has an id. Without one, no backup is provably its own. */
+    /**
+     * Whether the cluster's current history (timeline) has an id. Backups are matched to the
+     * cluster by that id, so without an id no backup counts as the cluster's own.
+     */
     boolean hasId() {
         return !history().equals(BackupManifest.UNKNOWN);
     }
 
     /**
-     * Whether a backup belongs to the cluster's current history (timeline). A backup with a higher
-     * revision than the cluster's does not: the cluster's disks must have been reverted to an older
-     * state since it was saved.
+     * Whether a backup belongs to the cluster's current history (timeline). False if the backup has
+     * a higher revision than the cluster: the cluster's disks must then have been rolled back since
+     * the backup was saved.
      */
     private boolean isCurrent(Entry entry) {
         return hasId()
@@ -79,16 +83,18 @@ final class Retention {
     }
 
     /**
-     * Whether a backup is from before a failover of this cluster, and so counts as the cluster's
-     * own and may expire. A failover (a standby's promotion, a recovery, or the loss of a group or
-     * of replicas) begins a new history (timeline). For a backup of an old history, all of these
-     * must hold:
+     * Whether a backup was saved by this cluster before a failover. Such a backup counts as the
+     * cluster's own, so {@code --keep} can delete it.
+     *
+     * <p>A failover is a standby's promotion, a recovery, or the loss of a group or of replicas.
+     * Each failover begins a new history (timeline). A backup of an old history qualifies only if:
      *
      * <ul>
      *   <li>Every later history began with a failover.
-     *   <li>The backup is not its history's last one, which may hold writes that the failover lost.
-     *   <li>The old history has no backup newer than the current history's first. Such a backup
-     *       shows that the old history still runs, as a separate cluster.
+     *   <li>The backup is not the last backup of its history. That last backup is kept, because it
+     *       may hold writes that the failover lost.
+     *   <li>No backup of the old history is newer than the first backup of the current history. A
+     *       newer backup would show that the old history still runs, as a separate cluster.
      * </ul>
      */
     private boolean isBeforeFailover(Entry entry) {
@@ -125,7 +131,10 @@ final class Retention {
                 .orElseGet(this::nextSequence);
     }
 
-    /** The manifest for the cluster's next backup, which has these revisions of its groups. */
+    /**
+     * The manifest for the cluster's next backup. {@code revisions} holds that backup's revision in
+     * each group, by group number.
+     */
     BackupManifest nextManifest(SortedMap<Integer, Long> revisions) {
         return new BackupManifest(
                 nextSequence(),
@@ -138,10 +147,11 @@ final class Retention {
     }
 
     /**
-     * The earlier backups of this history that have writes which the next backup lacks, because the
-     * cluster's disks were rolled back. Such a backup is recognized by a revision above the
-     * cluster's, but only until the cluster catches up. So each manifest also copies this list from
-     * the earlier manifests.
+     * Finds the earlier backups of the current history (timeline) that hold writes which the
+     * cluster lost when its disks were rolled back. Right after the rollback, such a backup has a
+     * higher revision than the cluster. New writes soon raise the cluster's revision and hide that
+     * sign. So the result also includes the backups that earlier manifests have recorded for this
+     * reason.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
@@ -160,8 +170,8 @@ final class Retention {
     }
 
     /**
-     * The complete backups of the cluster's current history. Only these decide when the next
-     * scheduled backup is due.
+     * The complete backups of the cluster's current history (timeline). Only these backups decide
+     * when the next scheduled backup is due.
      */
     List<Entry> current() {
         return entries.stream().filter(backup -> backup.isComplete() && isCurrent(backup)).toList();
@@ -174,8 +184,9 @@ final class Retention {
     }
 
     /**
-     * The history ids of the backups that are not this cluster's own. Omits the current history's
-     * id, since deleting by that id would delete current backups too.
+     * The history (timeline) ids of the backups that are not this cluster's own. kvctl suggests
+     * these ids for {@code kvctl backup delete --history}. The current history's id is omitted,
+     * since deleting by that id would delete current backups too.
      */
     List<String> foreignHistories() {
         return foreign().stream()
@@ -186,9 +197,9 @@ final class Retention {
     }
 
     /**
-     * The entries to delete in order to keep {@code count} backups, of which {@code newest} is the
-     * last. These are this cluster's backups and leftovers of failed uploads that are older than
-     * the oldest backup to keep.
+     * The entries that have expired. The backup {@code newest} is kept, and so are the cluster's
+     * {@code count - 1} backups before it. All older backups of this cluster expire, as do the
+     * older leftovers of its failed uploads.
      */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();

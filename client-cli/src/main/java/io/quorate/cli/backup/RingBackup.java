@@ -26,10 +26,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the replica from which to back up a quorum (leaderless) keyspace. First reads all keys in
- * one client session, from enough replicas to overlap every write quorum. The session's token,
- * which records the writes that it has seen, then covers all acknowledged writes. A replica serves
- * a read with that token on its own only if it has all those writes, so such a replica is chosen.
+ * Takes the snapshot of a quorum (leaderless) keyspace at a replica that has all acknowledged
+ * writes. That replica is found in two steps:
+ *
+ * <ol>
+ *   <li>Read all keys in one client session, from enough replicas to overlap every write quorum. A
+ *       session's token records the writes that the session has seen, so the token now covers all
+ *       acknowledged writes.
+ *   <li>Ask each replica to serve a read with that token without help from other replicas. Only a
+ *       replica that has all those writes can do so.
+ * </ol>
  */
 final class RingBackup {
 
@@ -37,8 +43,8 @@ final class RingBackup {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The shorter timeout for a read from all replicas, used when one of them has just failed a
-     * status request and is probably down.
+     * The timeout for a read from all replicas if some replica has just failed a status request.
+     * The timeout is short because that replica is probably down.
      */
     private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 
@@ -124,9 +130,10 @@ final class RingBackup {
     }
 
     /**
-     * Reads all keys in a new session, and returns the session token. A read with that token sees
-     * every write acknowledged so far with the keyspace's default write quorum W. If all replicas
-     * answered here, it also sees the writes that were made with a smaller quorum.
+     * Reads all keys in a new session, and returns the session token; empty if too few replicas
+     * answer. The token covers every write acknowledged so far with the keyspace's default write
+     * quorum W. If all replicas answered the read, the token also covers the writes that were made
+     * with a smaller quorum.
      */
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());

@@ -44,15 +44,15 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Creates an S3 client from the environment variables that AWS's own tools read. For settings that
- * these leave unset, the SDK falls back to {@code ~/.aws} and the machine's IAM role. An invalid
- * variable causes an {@code IllegalArgumentException}.
+ * Creates an S3 client from the environment variables that AWS's own tools read. If a variable is
+ * not set, the SDK falls back to {@code ~/.aws} and the machine's IAM role. An invalid variable
+ * causes an {@code IllegalArgumentException}.
  */
 final class S3ClientFactory {
 
     /**
-     * The time limit of one request. It aborts an upload to a hung server, which nothing else
-     * would, because sockets have no write timeout.
+     * The time limit of one request. Sockets have no write timeout, so without this limit an upload
+     * to a hung server would block forever.
      */
     private static final Duration REQUEST_TIME_MAX = Duration.ofMinutes(10);
 
@@ -162,7 +162,10 @@ final class S3ClientFactory {
         return connection;
     }
 
-    /** Trusts the certificates of a PEM file, as AWS's own tools do. The SDK for Java does not. */
+    /**
+     * Trust managers for the CA certificates in the PEM file that {@code AWS_CA_BUNDLE} names.
+     * AWS's own tools honour that variable, but the SDK for Java does not.
+     */
     private static TrustManager[] trusting(String file) {
         try {
             return PemFile.read(Path.of(file)).trustManagers();

@@ -15,7 +15,7 @@ import java.util.List;
  */
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 
-    @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
     record SavedFile(String name, long bytes, byte[] hash) {}
 
     /** A backup file is corrupt or incomplete. The message says why. */

@@ -14,18 +14,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The backups at a destination, as their names and manifests describe them. No backup is downloaded
- * or checked for this.
+ * The backups at a destination, as their names and manifests describe them. Listing the backups
+ * neither downloads nor checks their data.
  *
  * @param all oldest first
  * @param newest the backup that a restore takes without {@code --name}; empty if there is no
- *     backup, or if the histories are unrelated or have forked
+ *     backup, or if the backups come from unrelated or forked histories (timelines)
  */
 public record StoredBackups(List<Summary> all, Optional<Summary> newest) {
 
     /**
+     * One backup at the destination.
+     *
      * @param time the backup has every write that was acknowledged before this time
-     * @param source empty without a readable manifest, as with the backups of 0.4.0
+     * @param source empty if the backup has no readable manifest; release 0.4.0 wrote no manifests
      */
     public record Summary(
             String name, Instant time, boolean isEncrypted, Optional<Source> source) {}
@@ -33,8 +35,8 @@ public record StoredBackups(List<Summary> all, Optional<Summary> newest) {
     /**
      * The cluster that a backup was taken from.
      *
-     * @param lineage the cluster's histories (a restore or failover begins a new one), oldest
-     *     first, so the last is the backup's; empty before cluster version 10
+     * @param lineage the cluster's histories (timelines), oldest first. Each restore or failover
+     *     begins a new history, and the backup belongs to the last. Empty before cluster version 10
      * @param revisions the revision of each group in the backup, by the group's number
      */
     public record Source(

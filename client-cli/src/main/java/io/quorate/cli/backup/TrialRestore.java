@@ -20,11 +20,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * The result of {@code kvd check-backup}, which restores a backup into a temporary directory. Only
- * kvd can read the store's files. The server's {@code BackupChecker} describes the report.
+ * The result of {@code kvd check-backup}, which restores a backup into a temporary directory. kvctl
+ * leaves this check to kvd, because only kvd can read the store's files. The server's
+ * {@code BackupChecker} documents the format of kvd's report.
  *
  * @param revision the backup's revision in the first consensus group
- * @param members empty if the backup does not name them all with their addresses
+ * @param members the saved cluster's members; empty unless the backup has every member's address
  */
 record TrialRestore(
         long revision,

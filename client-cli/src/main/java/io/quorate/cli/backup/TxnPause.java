@@ -78,7 +78,10 @@ final class TxnPause implements AutoCloseable {
         return open;
     }
 
-    /** Resumes transactions in all groups: even a pause request that failed may have worked. */
+    /**
+     * Resumes transactions in all groups. That includes the groups whose pause request failed,
+     * because such a request may still have taken effect.
+     */
     @Override
     public void close() {
         paused.addAll(groups);

@@ -16,9 +16,9 @@ import java.util.Optional;
 public final class Clients implements AutoCloseable {
 
     /**
-     * The maximum number of open clients. At this limit, all clients are closed before another is
-     * opened. That is rare, because most commands in kvctl's shell have the same settings and share
-     * a client.
+     * The maximum number of open clients. At this limit, all clients are closed before a new client
+     * is opened. The limit is rarely reached, because most commands in kvctl's shell have the same
+     * settings and share a client.
      */
     private static final int OPEN_MAX = 8;
 

@@ -204,8 +204,8 @@ public final class GlobalOptions {
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
         // If a user certificate is the only login on the command line, ignore passwords and API
-        // keys from the environment or kvctl's contexts file. If they were sent, the server would
-        // prefer them to the certificate.
+        // keys from the environment or kvctl's contexts file. The server would use such a password
+        // or key instead of the certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)

@@ -57,8 +57,9 @@ public final class Interruption {
     }
 
     /**
-     * The exit code of a cancelled command that only prints, such as {@code kvctl watch}: success
-     * after Ctrl-C, and a stream error if the reader of its output has exited.
+     * The exit code for a cancelled command that only prints, such as {@code kvctl watch}. The code
+     * is {@code DONE} after Ctrl-C, and {@code BROKEN_STREAM} if the program that reads the output
+     * has exited.
      */
     public int exitCodeOfPrinting() {
         return isUnread ? ExitCode.BROKEN_STREAM : ExitCode.DONE;

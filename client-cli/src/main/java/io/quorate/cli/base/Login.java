@@ -43,10 +43,12 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Completes this login, which comes from kvctl's contexts file, with the login from the
-     * environment variables. If this login has a user but no password file, it takes the
-     * environment's password file, unless the environment names a different user. Any other secret
-     * in the environment is assumed to be for another cluster, and is ignored.
+     * Adds the environment's password file to this login, which comes from kvctl's contexts file.
+     * That happens only if this login has a user but no password file, and the environment does not
+     * name a different user. Any other secret in the environment is assumed to be for another
+     * cluster, and is ignored.
+     *
+     * @param variables the login from the environment variables
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
  *
  * @param pauseNanos the pause between two requests
  * @param isTimeUp whether the time limit is reached; checked before each pause
- * @param isInterrupted whether Ctrl-C has closed the client, so that no request may follow
+ * @param isInterrupted whether the user has pressed Ctrl-C, which closes the client; polling then
+ *     stops without another request
  */
 public record Poller(long pauseNanos, BooleanSupplier isTimeUp, BooleanSupplier isInterrupted) {
 

@@ -122,8 +122,9 @@ public final class RingWrites {
     }
 
     /**
-     * Changes one key, and retries after an unknown outcome. That is safe, because each attempt
-     * reads the key first. A write to a counter is not retried, because it could be counted twice.
+     * Changes one key, and retries after an unknown outcome. A retry is safe, because making the
+     * same change twice gives the same values. A write to a counter is not retried, because the
+     * increment could be counted twice.
      */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
         for (int attempts = 1; ; attempts++) {
@@ -143,9 +144,9 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call, and retries it if it fails with OVERLOADED while a concurrent call succeeds.
-     * All calls share the user's rate limit, so the failed call may merely have lost the race for
-     * the remaining allowance.
+     * Makes a call. Retries the call if it fails with OVERLOADED and a concurrent call has
+     * succeeded in the meantime. All calls share the user's rate limit, so the other call may
+     * simply have used up the allowance first.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

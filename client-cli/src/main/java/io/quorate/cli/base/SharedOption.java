@@ -15,13 +15,18 @@ import java.util.TreeSet;
 
 /**
  * The options that all commands inherit. A command rejects any of these options that it does not
- * use, because ignoring one can do harm. For example, 'delete --revision 2 k' would delete the
- * current value, which the user did not mean.
+ * use, because ignoring an option can do harm. For example, 'delete --revision 2 k' would delete
+ * the current value, which the user did not mean.
  *
- * <p>Some unused options are still accepted, because scripts set them for all commands and ignoring
- * them is harmless. These are: values from environment variables, options that precede 'shell' on
- * the command line, the options that name the cluster and the user, {@code --timeout}, and an
- * {@code -o} that precedes the command's name.
+ * <p>These unused options are still accepted, because scripts set them for all commands and
+ * ignoring them is harmless:
+ *
+ * <ul>
+ *   <li>values from environment variables;
+ *   <li>options that precede 'shell' on the command line;
+ *   <li>the options that name the cluster and the user, and {@code --timeout};
+ *   <li>an {@code -o} that precedes the command's name.
+ * </ul>
  */
 public enum SharedOption {
     // The order matters: ofRequests() takes the range from ENDPOINTS to OUTPUT as the options that

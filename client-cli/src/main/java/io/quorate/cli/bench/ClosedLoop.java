@@ -41,7 +41,10 @@ public final class ClosedLoop {
     private long limit = Long.MAX_VALUE;
     private volatile long completed;
 
-    /** Keeps {@code clients} requests in flight. Each picks uniformly among {@code keys} keys. */
+    /**
+     * Creates a loop that keeps {@code clients} requests in flight. Each request is for one of
+     * {@code keys} keys, chosen uniformly at random.
+     */
     public ClosedLoop(Target target, int clients, long keys) {
         this.target = target;
         this.clients = clients;
@@ -123,7 +126,10 @@ public final class ClosedLoop {
         private boolean issuing;
         private boolean endedWithin;
 
-        /** Issues the next request. Loops on synchronous completion, to avoid a stack overflow. */
+        /**
+         * Issues the next request. If a request completes before the call that issued it returns, a
+         * loop issues the following request, because recursion could overflow the stack.
+         */
         private void issue() {
             issuing = true;
             do {
@@ -139,7 +145,7 @@ public final class ClosedLoop {
         }
 
         @Override
-        @SuppressWarnings("NonAtomicVolatileUpdate") // only the target's thread writes it
+        @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes 'completed'
         public void succeeded() {
             if (isMeasuring()) {
                 long taken = System.nanoTime() - startedNanos;

@@ -53,7 +53,10 @@ record CertificateDirectory(Path root) {
         }
     }
 
-    /** Writes a new CA's key and certificate. If two commands race, one fails. */
+    /**
+     * Writes a new CA's key and certificate. Never overwrites a file, so if two commands create the
+     * CA at the same time, one of the commands fails.
+     */
     void writeAuthority(Credential own) throws IOException, GeneralSecurityException {
         create(root);
         writeNew(root.resolve(CA_KEY), pem("PRIVATE KEY", own.key().getEncoded()), SECRET);

@@ -61,8 +61,8 @@ final class AbsentMembers {
                 .map(PartialFacts::idOf)
                 .forEach(lost::add);
         // Report the cluster as lost only with evidence of a lost disk: --gone, --inspected, or a
-        // node that says it was wiped. A node that answers with an empty data directory is no
-        // evidence: it may just be waiting to be added to a cluster.
+        // node that says it was wiped. An answer from a node with an empty data directory is no
+        // evidence, because that node may just be waiting to be added to a cluster.
         boolean isDisaster =
                 !facts.gone().isEmpty() || !facts.wiped().isEmpty() || !facts.inspected().isEmpty();
         if (isDisaster && lost.size() >= facts.endpoints().size())
@@ -159,9 +159,9 @@ final class AbsentMembers {
 
     /**
      * The machines that the operator should check to find out why member {@code id} does not
-     * answer. These are the member's own machine and, if its store of the cluster metadata (group
-     * 1) is damaged, the machines of the running members, which must repair that store before the
-     * member can answer.
+     * answer. The list always has the member's own machine. If the member's copy of the cluster
+     * metadata (group 1) is damaged, the list also has the running members, because the member
+     * cannot answer until they have repaired that copy.
      */
     private static List<String> toCheck(ClusterView cluster, String id) {
         boolean waitsForRepair =

@@ -36,9 +36,10 @@ sealed interface Action {
     record StopClients(List<String> keyspaces) implements Action {}
 
     /**
-     * A marker in a step's list of actions: the operator must complete the actions after it, which
-     * put a keyspace's keys back. The cluster looks healthy even without those actions, so a later
-     * run of the doctor will not advise them again.
+     * A marker in a step's list of actions, which tells the operator to keep the actions after the
+     * marker and to finish them. Those actions put a keyspace's keys back. The cluster looks
+     * healthy even without the keys, so a later run of the doctor will not advise those actions
+     * again.
      */
     record MustFinish() implements Action {}
 

@@ -188,8 +188,9 @@ final class Census {
     }
 
     /**
-     * Whether some node rejects member {@code id} because its data directory has changed. False if
-     * that member has itself answered from a data directory that the cluster has accepted.
+     * Whether some node reports that member {@code id} was wiped, and so rejects that member. The
+     * report is ignored if the member itself has answered the doctor, from a data directory that
+     * the cluster has accepted.
      */
     private boolean isRefused(String id) {
         boolean isEstablished =
@@ -236,8 +237,8 @@ final class Census {
 
     static String whyNoStart(DirectoryReport report) {
         return report.getObstaclesCount() > 0
-                // Keep only the first sentence. The rest is advice that assumes that all other
-                // members are healthy.
+                // Keep only the first sentence of kvd's message. The rest is advice that is right
+                // only if all other members are healthy.
                 ? report.getObstacles(0).getMessage().split("\\. ", 2)[0]
                 : report.getGroups(0).getStoreDamage();
     }

@@ -115,10 +115,10 @@ final class ClusterView {
     }
 
     /**
-     * Whether a node has answered and still takes part in replication. A removed node usually
-     * counts too, because it may still vote and transfer its data. It does not count if it is
-     * fenced (serves only eventually consistent reads), or has missed a disaster recovery or a
-     * standby site's promotion.
+     * Whether a node has answered the doctor and still takes part in replication. A removed node
+     * usually takes part too, because it may still vote and transfer its data. The exceptions are a
+     * removed node that is fenced (serves only eventually consistent reads), and a removed node
+     * that has missed a disaster recovery or a standby site's promotion.
      */
     boolean takesPart(Node node) {
         return node.isUp()

@@ -124,8 +124,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * A file name with a timestamp. The name must be new because the operator may be repeating a
-     * step, and kvctl refuses to overwrite files.
+     * A file name with a timestamp. The timestamp makes the name new even if the operator repeats a
+     * step. That matters because kvctl refuses to overwrite files.
      */
     String file(String keyspace, String ending) {
         return keyspace + "-" + FILE_TIME.format(cluster.facts.time()) + "." + ending;

@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 /**
  * Turns the collected facts into findings, as a pure function.
  *
- * <p>Each check, such as {@link LostData}, advises as if nothing else were wrong. But while a
- * member does not answer or a group has no leader, a command that changes the cluster is refused,
- * or loses more data than necessary. So while such a blocking fault lasts, its steps replace the
- * steps of the other faults.
+ * <p>Each check, such as {@link LostData}, gives its advice as if nothing else were wrong. But some
+ * faults must be fixed first, such as a member that does not answer or a group without a leader.
+ * During such a fault, a command that changes the cluster is refused, or loses more data than
+ * necessary. So the steps that fix the blocking fault replace the steps advised for the other
+ * faults.
  *
  * @param findings the worst first
  */
@@ -93,8 +94,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * The best remedy for each fault, without duplicates. The advice to start more nodes is skipped
-     * if another remedy follows it, because the losses of that remedy matter if no node starts.
+     * The best remedy for each fault, without duplicates. If a fault has another remedy besides
+     * starting nodes, returns that other remedy. The operator needs to know what that remedy would
+     * lose, in case no node starts.
      */
     private List<Step> firstSteps() {
         return findings.stream()
@@ -126,8 +128,8 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
                 findings.stream()
                         .filter(finding -> finding.kind() == Finding.Kind.TOO_FEW_MEMBERS)
                         .findAny();
-        // List the faults whose advice is to wait after the other faults: they may not clear until
-        // the operator has fixed those. Warnings come last.
+        // Order: first the faults that need an action, then the faults whose advice is to wait,
+        // then the warnings. Waiting may not help until the operator has taken those actions.
         return findings.stream()
                 .map(finding ->
                         finding.kind() == Finding.Kind.TOO_FEW_COPIES && tooFew.isPresent()
@@ -143,8 +145,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * What the operator must check before a step that loses data, because the doctor cannot check
-     * it: an unmounted volume, or an outdated {@code kvd --inspect} report.
+     * Warnings that are put before each step that loses data. They ask the operator to rule out
+     * what the doctor cannot detect: a volume that is merely not mounted, or an outdated {@code kvd
+     * --inspect} report.
      */
     private static List<String> cautions(ClusterView cluster) {
         List<String> cautions = new ArrayList<>();
