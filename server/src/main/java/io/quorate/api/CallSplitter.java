@@ -8,8 +8,9 @@ import io.quorate.core.engine.GroupId;
 import java.util.Optional;
 
 /**
- * Tells the {@link Router} whether a call to a partitioned keyspace needs other groups than the one
- * it was sent to, and how to serve such a call.
+ * Tells the {@link Router} whether a call to a partitioned keyspace spans several partitions or
+ * needs another partition than the one it was sent to, and how to serve such a call. Each partition
+ * is a consensus group.
  */
 public interface CallSplitter {
 

@@ -97,7 +97,10 @@ public record Dispatcher(
         router.remove(group);
     }
 
-    /** Ends the streams of all groups, and the forwarded ones, after their pending responses. */
+    /**
+     * Ends all streaming calls, both those that local groups serve and those forwarded to other
+     * members. Each stream first sends its pending responses.
+     */
     public void stop() {
         router.stop();
         forwarder.stop();
@@ -122,13 +125,15 @@ public record Dispatcher(
 
         /**
          * The call's first request, kept until it is passed to the service. A server-streaming call
-         * keeps it to the end, so that it can be authorized again when rights change.
+         * keeps the request until the call ends, so that the request can be authorized again when
+         * permissions change.
          */
         private Optional<Q> first = Optional.empty();
 
         /**
-         * Whether this node's last attempt to catch up on users and keyspaces succeeded. It gets
-         * them from the leader of group 1, the consensus group that stores them.
+         * Whether this node's last attempt to bring its users and keyspaces up to date succeeded.
+         * The node gets both from the leader of group 1, the consensus group that stores the
+         * cluster's metadata.
          */
         private boolean hasCaughtUp;
 
@@ -223,9 +228,9 @@ public record Dispatcher(
         }
 
         private void startReading() {
-            // Once the caller is identified, lift the memory limits for unauthenticated calls. An
-            // etcd call with a valid credential can start under those limits, if this node lags and
-            // has not learned of the credential yet.
+            // Once the caller is identified, lift the stricter memory limits for unauthenticated
+            // calls. Even an etcd call with a valid credential starts under those limits if this
+            // node lags and has not learned of the credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
@@ -319,9 +324,9 @@ public record Dispatcher(
         }
 
         /**
-         * If the request is a batch of pipelined operations, subtracts the time that it has waited
-         * on this node from its write timeouts. This also applies to a batch that will be
-         * forwarded.
+         * Shortens the write timeouts in a batch of pipelined operations by the time that the batch
+         * has waited on this node, even if the batch will be forwarded. Returns any other request
+         * unchanged.
          */
         @SuppressWarnings("unchecked") // The batch keeps its type.
         private Q withTimeLeft(Q request, long arrivedNanos) {
@@ -399,9 +404,9 @@ public record Dispatcher(
 
         /**
          * Refuses the call. A refusal tells the client that none of its unanswered requests took
-         * effect. But the service may already be executing some writes of a stream. In that case
-         * this method half-closes the stream, and sends the refusal after the service's last
-         * response.
+         * effect. That would be false for a stream whose writes the service is still executing. So
+         * for a stream that can write, this method half-closes the stream, and sends the refusal
+         * only after the service's last response.
          */
         private void refuse(StatusRuntimeException why) {
             if (isOver) return;

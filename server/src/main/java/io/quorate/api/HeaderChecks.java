@@ -22,10 +22,11 @@ import java.util.function.Supplier;
  * The checks that refuse a call by its headers alone, before its caller is known. Runs on the event
  * loop.
  *
- * @param lostDisk the error to send if this node has lost its disk. In a restored cluster such a
- *     node also has the wrong cluster id, but its callers should be told the real cause
- * @param isBeforeEpoch whether this node has yet to reach an epoch (a count of restores and site
- *     promotions) that a client has seen
+ * @param lostDisk the error to send if this node has lost its disk. If the cluster was restored
+ *     from a backup, such a node also has the wrong cluster id. This error then replaces the one
+ *     about the cluster id, because it names the real cause
+ * @param isBeforeEpoch whether this node's epoch is lower than the given epoch, which a client has
+ *     seen. The epoch counts the cluster's restores and promotions of a standby site
  * @param pausedNanos how long the data now being read may have waited in its socket while the event
  *     loop was paused
  */

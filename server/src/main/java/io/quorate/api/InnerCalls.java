@@ -16,9 +16,10 @@ import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * The in-process calls that this node makes to serve one client call. They are either the Quorate
- * calls into which an etcd call is translated, or the per-partition parts of a split call. They end
- * when the client's call ends. Runs on the event loop.
+ * The in-process calls that this node makes to serve one client call. For an etcd call, these are
+ * the Quorate calls into which it is translated. For a call that spans partitions, there is one
+ * inner call per partition. The inner calls end when the client's call ends. Runs on the event
+ * loop.
  */
 public final class InnerCalls {
 

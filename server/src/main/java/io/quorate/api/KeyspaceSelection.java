@@ -36,8 +36,7 @@ final class KeyspaceSelection {
 
     /**
      * Whether the latest request must be refused, with an error that tells the client to name the
-     * keyspace. That is so if the request named none, and was sent to the default consensus group
-     * (group 1) although the keyspace selected for it is stored in another group.
+     * keyspace. True if the request named no keyspace and {@link #isMisrouted} is set.
      */
     private boolean needsName;
 
@@ -66,10 +65,10 @@ final class KeyspaceSelection {
     }
 
     /**
-     * The error that tells the client to name the keyspace in its request; empty if it need not. A
-     * client that chooses consensus groups itself, as the Java client does, sends every request
-     * without a keyspace name to the default group (group 1). That is the wrong group if the user's
-     * own default ("home") keyspace is stored in another.
+     * The error that tells the client to name the keyspace in its request; empty if no name is
+     * needed. Some clients, such as the Java client, choose the consensus group themselves. They
+     * send every request without a keyspace name to the default group (group 1). That is the wrong
+     * group if the user's own default ("home") keyspace is stored in another group.
      */
     Optional<StatusRuntimeException> whyMustBeNamed() {
         return needsName

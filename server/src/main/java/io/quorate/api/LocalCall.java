@@ -40,8 +40,8 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         void ended(Optional<StatusRuntimeException> failure);
 
         /**
-         * Whether the caller can accept another response now. If not, it must call {@link #ready}
-         * once it can. Any thread may call this.
+         * Whether the caller can accept another response now. A caller that returns false must call
+         * {@link #ready} as soon as it can accept responses again. Any thread may call this.
          */
         default boolean isReady() {
             return true;
@@ -118,7 +118,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         isDelivering = false;
     }
 
-    /** Counts a request in the memory budget as gRPC would: its bytes, and its parsed form. */
+    /**
+     * Charges a request to the node's memory limit for requests. Like a gRPC call, this charges
+     * both the serialized bytes and the parsed message.
+     */
     private Q counted(Q request) {
         if (tracers.isEmpty()) return request;
         tracers.forEach(tracer -> tracer.inboundWireSize(bytesOf(request)));

@@ -17,9 +17,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts in-process calls for the HTTP routes and the console. Like a gRPC call, each is subject to
- * the client port's metrics and memory limits. It then reaches {@link Dispatcher}, or {@code
- * EtcdApi} for etcd's JSON API. Runs on the event loop.
+ * Starts in-process calls for the HTTP routes and the console. Each call counts in the client
+ * port's metrics and memory limits, as a gRPC call does. The call then goes to the {@link
+ * Dispatcher}, or to {@code EtcdApi} if it belongs to etcd's JSON API. Runs on the event loop.
  */
 public final class LocalClient {
 

@@ -25,10 +25,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * What the dispatcher has to know about one method. {@link MethodSpecs} has one for each.
+ * What the dispatcher has to know about one gRPC method. {@link MethodSpecs} lists the specs of all
+ * methods.
  *
  * @param policy who may call the method: the option {@code access} in its proto file
- * @param permissions checks a request, if the policy depends on the keys or the user that it names
+ * @param permissions checks whether the caller may make a given request. Used if access depends on
+ *     the keys or the user that the request names
  * @param target extracts the keyspaces that a request names, for routing; empty if calls of this
  *     method are routed only by their headers
  * @param cost which per-user limit a request counts toward

@@ -268,8 +268,8 @@ public final class MethodSpecs {
     }
 
     /**
-     * Routes a put by its keyspace, unless it has a lease. A lease id is valid only in the group
-     * that granted it, so the client must name that group itself.
+     * Routes a put by its keyspace, unless the put has a lease. A lease id is valid only in the
+     * consensus group that granted the lease, so the client must name that group in a header.
      */
     private static Target targetOfPut(PutRequest put) {
         return put.getLease() == 0 ? Target.of(put.getContext()) : Target.NONE;

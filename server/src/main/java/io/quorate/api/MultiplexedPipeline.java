@@ -144,7 +144,7 @@ final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResp
         }
     }
 
-    /** Parses a batch, and counts it in the memory budget as gRPC would. */
+    /** Parses a batch, and charges it to the memory limit for requests, as gRPC would. */
     private PipelineRequest parse(PipelineRequestFrame frame) {
         stream.addWaiting(-MultiplexedStream.bytesOf(frame));
         for (ServerStreamTracer tracer : tracers) tracer.inboundWireSize(frame.getBatch().size());

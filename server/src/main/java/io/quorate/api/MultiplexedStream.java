@@ -40,9 +40,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private static final int REQUEST_FRAMES_MAX = 4_096;
 
     /**
-     * The most bytes of batches that may be queued for this stream's pipelines: four batches of the
-     * maximum size. The shared stream cannot apply backpressure to a single pipeline, so above this
-     * limit it fails the pipeline with the largest queue.
+     * The most bytes of request batches that may be queued for this stream's pipelines. This is
+     * room for four batches of the maximum size. The shared stream cannot apply backpressure to a
+     * single pipeline, so above this limit the stream fails the pipeline with the largest queue.
      */
     private static final int WAITING_BYTES_MAX = 8 << 20;
 
@@ -242,8 +242,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         afterRead.add(complete);
         var rpc = StatusProto.fromStatusAndTrailers(status, trailers);
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
-            // The client retries at once. Unless it learns with this status that the stream ends,
-            // it retries on this stream, and takes the second refusal as final.
+            // Announce the end of the stream in the same response as this status, because the
+            // client retries at once. Otherwise the client would retry on this stream, be refused
+            // again, and take that second refusal as final.
             response.setIsEnding(true);
             loop.execute(() -> endWith(status.asRuntimeException(trailers)));
         }

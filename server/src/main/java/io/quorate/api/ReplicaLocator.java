@@ -56,15 +56,18 @@ public record ReplicaLocator(
         return reports.isUp(node) && !isInOtherSite.test(node);
     }
 
-    /** Whether the node of a route seems down, while another node leads the route's group. */
+    /**
+     * Whether a call's route is outdated: the node to which the call is forwarded seems to be down,
+     * and another node leads the group.
+     */
     public boolean isStale(CallRoute.Replica<?, ?> route) {
         return !reports.isUp(route.node().id())
                 && leader(route.group(), route.replicas()).isPresent();
     }
 
     /**
-     * The error that sends a client to the group's leader. Empty if no leader is known, or if the
-     * call is a read and the leader is in another site: then a replica nearby can serve it.
+     * The error that redirects a client to the group's leader; empty if no leader is known. Also
+     * empty for a read if the leader is in another site, because a nearby replica can serve reads.
      */
     Optional<StatusRuntimeException> redirect(
             ReplicaSet replicas, boolean isRead, GrpcErrors ofGroup) {

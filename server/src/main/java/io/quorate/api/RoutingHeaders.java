@@ -52,17 +52,17 @@ final class RoutingHeaders {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // Two kinds of request go to the default group (group 1), whatever their keyspace. One is
-        // an exactly-once write, because its client id is valid in only one group. The other is a
-        // session-consistent request whose group header does not ask for automatic routing, because
-        // the Java client 0.1.0 assumes that a session's revisions all come from group 1. If the
-        // keyspace is in another group, group 1 returns an error that tells the client which header
-        // to set.
+        // Two kinds of request go to the default group (group 1), whatever their keyspace:
+        // 1. An exactly-once write, because its client id is valid in only one group.
+        // 2. A request in a session, unless its group header asks for automatic routing. The Java
+        //    client 0.1.0 assumes that all revisions of a session come from group 1.
+        // If the keyspace is in another group, group 1 returns an error that tells the client which
+        // header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum (leaderless) keyspace. Such a keyspace
-        // requires quorum options and causal contexts, which the client sends only once it knows
-        // that the keyspace is leaderless. The request goes to the default group instead, whose
-        // error tells the client so.
+        // Do not route a Java client's request to a quorum (leaderless) keyspace. Send it to the
+        // default group instead, whose error tells the client that the keyspace is leaderless. Only
+        // then does the client send the quorum options and causal contexts (version vectors) that
+        // such a keyspace requires.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }
 

@@ -42,8 +42,9 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * Wraps a call. The service's code will run with {@code context} as its gRPC context.
      *
-     * @param whenRetryable sends the service's {@code UNAUTHENTICATED}, once the client's retry can
-     *     succeed
+     * @param whenRetryable runs the task that closes the call if the service fails it with {@code
+     *     UNAUTHENTICATED}. It can delay that task until this node's list of users is up to date,
+     *     so that the client's retry does not fail for the same reason
      */
     ServiceCall(ServerCall<Q, A> call, Context context, Executor whenRetryable) {
         super(call);
@@ -108,8 +109,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * The tracker that counts this call toward its user's limits. If the call has no tracker yet,
-     * this method gets one from the supplier {@code first}, and keeps that tracker.
+     * The tracker that counts this call toward its user's limits. The tracker is obtained from
+     * {@code first} on first use, and then kept.
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();

@@ -20,8 +20,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * What all workloads of {@code kvctl verify} share: concurrent clients that run until the time is
- * over, the history is full, or somebody calls {@link #stop}. {@code R} is a run's result.
+ * The base of all workloads of {@code kvctl verify}. It runs concurrent clients until the time is
+ * over, the history (the record of their operations) reaches its size limit, or {@link #stop} is
+ * called. {@code R} is the type of a run's result.
  */
 public abstract class WorkloadDriver<R> {
 

@@ -77,9 +77,9 @@ final class WorkloadRounds {
     }
 
     /**
-     * Tests several keyspaces at the same time, and waits for all. Each has its own history,
-     * because the revisions of two groups cannot be compared. If a round cannot begin, all tests
-     * end early.
+     * Tests several keyspaces at the same time, and waits for all tests to end. Each keyspace's
+     * operations are recorded separately, because the revisions of two consensus groups cannot be
+     * compared. If a round cannot begin, all tests end early.
      *
      * @return a completed future for each keyspace: its last round, or why a round could not begin
      */

@@ -216,7 +216,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);
-            // Also delete the keys of the lock's waiters, which are attached to other leases.
+            // Also delete the keys of the clients that wait for the workload's distributed lock.
+            // Those keys are attached to other leases.
             client.delete(Keys.prefix(Bytes.utf8(settings.prefix() + LockClient.LOCK)));
         } catch (KvException why) {
             leftBehind.put(settings.prefix(), why);
@@ -224,9 +225,9 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * One workload client, on its own thread. It sends single requests, and periodically runs a
-     * scenario: a burst of writes, or writes under the lock. Its writes and its session-consistency
-     * reads share one session.
+     * One workload client, on its own thread. The client sends single requests, and periodically
+     * runs a scenario: a burst of writes, or writes while holding a distributed lock. Its writes
+     * and its session-consistency reads share one session.
      */
     private final class Client {
 

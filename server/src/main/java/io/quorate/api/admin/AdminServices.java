@@ -35,7 +35,10 @@ public final class AdminServices {
     private final NameRelease names;
     private final PeerPortCheck peerPorts;
 
-    /** {@code channels} connect to the other members, which some safety checks and reports poll. */
+    /**
+     * Creates the services. Some safety checks and reports poll the other members, and use {@code
+     * channels} to do so.
+     */
     public AdminServices(
             ServiceContext node,
             ServedGroup group,
@@ -120,8 +123,8 @@ public final class AdminServices {
     }
 
     /**
-     * The members with their client addresses. If {@code keyspace} is given, each address is
-     * instead the one at which the member serves etcd's API for that keyspace.
+     * The members with their client addresses. If {@code keyspace} is given, returns instead the
+     * address of each member's dedicated etcd port for that keyspace.
      */
     public List<io.quorate.v1.Member> clientAddresses(Optional<String> keyspace) {
         return status.clientAddresses(keyspace);

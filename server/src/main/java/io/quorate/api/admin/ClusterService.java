@@ -114,7 +114,10 @@ record ClusterService(GroupContext group, StatusBuilder description, MembershipS
         change(CheckChangeRequest.newBuilder().setPromote(request).build(), responses);
     }
 
-    /** Proposes a change of the members. Unless it is forced, first checks that it is safe. */
+    /**
+     * Proposes a membership change. Unless the request sets {@code force}, first checks that no
+     * keyspace would lose its quorum.
+     */
     private void change(CheckChangeRequest request, StreamObserver<ChangeResponse> responses) {
         MembershipChange change = changeOf(request);
         boolean isForced =

@@ -117,8 +117,10 @@ final class ClusterSurvey {
     /**
      * The availability of a ring (the replica set of a leaderless keyspace). A node of an older
      * release does not report which rings it serves. Such a node is assumed to serve this ring if
-     * it has fully joined the ring, unless {@code peers} says otherwise. {@code peers} is the local
-     * replica's view of the other replicas; empty if this node has no replica.
+     * the node has fully joined the ring and {@code peers} does not contradict that.
+     *
+     * @param peers what the local replica knows about the other replicas; empty if this node has no
+     *     replica
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));
@@ -137,8 +139,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether none of these nodes has usable data of a group: at least one reports a damaged store
-     * or wrong rows, and all the others report that they have not joined the group yet.
+     * Whether none of these nodes has usable data of a group. True if at least one node reports
+     * that its replica is corrupt, and each of the others reports either the same or that it has
+     * not joined the group yet.
      */
     boolean areAllDamaged(Set<NodeId> nodes, GroupId id) {
         SortedSet<NodeId> unusable =

@@ -44,9 +44,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Describes this node for {@code kvctl doctor} and the console. It reads only memory and bypasses
- * the replicas' admission control, so it also answers on a hung disk and with a corrupt state. Runs
- * on the event loop.
+ * Describes this node for {@code kvctl doctor} and the console. The service reads only memory, and
+ * bypasses the replicas' admission control. So it answers even if the disk hangs or a replica's
+ * data is corrupt. Runs on the event loop.
  */
 record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroups local)
         implements DiagnosticsGrpc.AsyncService {
@@ -105,8 +105,8 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
     }
 
     /**
-     * Whether a move has taken this node's replica of a group. The node deletes such a replica once
-     * the end of the move is committed, and no recovery can go on from it.
+     * Whether this node's replica of a group has been moved to another node. This node deletes the
+     * old replica once the end of the move is committed, so a recovery of the group cannot use it.
      */
     private static boolean hasMovedAway(ServedGroup group, Directory directory) {
         return directory

@@ -25,24 +25,26 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Recreates a keyspace's lost groups as empty groups. It never discards a group while some member
- * may still have an undamaged replica of it. Runs on the event loop of group 1's leader.
+ * Recreates a keyspace's lost consensus groups, without their data. A group is never discarded
+ * while some member might still have an undamaged replica of that group. Runs on the event loop of
+ * the leader of group 1 (the metadata group).
  */
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether a keyspace may be recovered by recreating its lost groups empty. Always true if its
-     * group has replicas on selected members only. If its group has a replica on every member, true
-     * only if no member has an intact replica to repair from.
+     * Whether a keyspace qualifies for this recovery, which replaces lost groups with empty ones. A
+     * keyspace whose group has replicas on only some members always qualifies. A keyspace whose
+     * group has a replica on every member qualifies only if none of those replicas is intact.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
     }
 
     /**
-     * Reports the keyspace's lost groups, and recreates them if {@code acceptsLoss}. Throws a gRPC
-     * error if they cannot be recreated, or if a replica survives from which {@code kvctl placement
-     * recover} would save more data.
+     * Reports the keyspace's lost groups, and recreates them if {@code acceptsLoss} is true. Throws
+     * a gRPC error if the groups cannot be recreated. Also throws if a group has lost its majority
+     * but still has a replica with data, because {@code kvctl placement recover} can save that
+     * data.
      */
     void recover(
             KeyspaceLocation home,
@@ -114,10 +116,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * Plans the changes that recreate the lost groups. Each group starts with as many replicas as
-     * can be placed, and the placement planner adds the rest later. A group that still lists
-     * replicas is first marked as lost. If its keyspace is being deleted, the group is only marked,
-     * not recreated.
+     * Plans the changes that recreate the lost groups. If the metadata still lists replicas for a
+     * group, the group is first marked as lost. The group is then recreated with as many replicas
+     * as can be placed, and the placement planner adds the rest later. A group whose keyspace is
+     * being deleted is only marked, not recreated.
      */
     private List<PlacementChange> plan(List<KeyspaceLocation> lost) {
         int version = ClusterVersion.WITH_SAFE_RECOVERY;
@@ -158,9 +160,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
 
     /**
      * The revision above which a recreated group must start, so that it reuses none of the lost
-     * group's revisions. Normally this is the upper bound on those revisions that group 1 (the
-     * metadata group) has recorded. A cluster created by an older release may lack that record, so
-     * there the result is the higher of the recorded bound and a conservative estimate.
+     * group's revisions. Group 1 (the metadata group) records an upper bound on each group's
+     * revisions, and normally that bound is the result. In a cluster created by an older release
+     * the record can be incomplete. There the result is the higher of the recorded bound and a
+     * conservative estimate.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();
@@ -175,7 +178,10 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
         return hasAllMarks ? mark : Math.max(mark, LostGroups.assumedMark(lost, state.epoch()));
     }
 
-    /** A change that has become stale by the time it is applied has no effect. */
+    /**
+     * Whether an applied command took effect. The state machine ignores a change that an earlier
+     * log entry has made stale.
+     */
     private boolean isInEffect(Command command) {
         return switch (command) {
             case Command.ChangePlacement(PlacementChange.MarkLost mark) -> isLost(mark.group());

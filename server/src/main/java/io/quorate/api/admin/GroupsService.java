@@ -44,8 +44,9 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
             response.addGroups(describe(group, first.engineView().members()));
             if (group.condition().get().isCorrupt()) response.addCorruptGroups(group.id().value());
         }
-        // Group 1's store is shared, so its size would reveal how much other users store. Hide the
-        // size from a tenant (a user with its own default keyspace and no OBSERVE right).
+        // Hide the size of group 1's store from a tenant (a user with its own default keyspace and
+        // no OBSERVE right). That store is shared, so its size would reveal how much other users
+        // store.
         if (permit.isTenant() && permit.sees(first.id()))
             response.getGroupsBuilder(0).clearStoreBytes();
         for (ServedRing ring : localGroups.rings().get()) {

@@ -46,10 +46,16 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspace with this name, if group 1 (the metadata group) must carry out its deletion. A
-     * keyspace's own consensus group normally does that. But a quorum keyspace has no such group, a
-     * partitioned keyspace has several, and a group on selected members may have lost its majority
-     * through member removals.
+     * The keyspace with this name, if group 1 (the metadata group) must carry out its deletion.
+     * Normally a keyspace's own consensus group deletes the keyspace. Group 1 does so in three
+     * cases:
+     *
+     * <ul>
+     *   <li>A quorum (leaderless) keyspace, which has no consensus group.
+     *   <li>A partitioned keyspace, which has several groups.
+     *   <li>A keyspace whose group lives on only some members, and has lost its majority because
+     *       members were removed.
+     * </ul>
      */
     Optional<Keyspace> deletedByDirectory(String name) {
         Members cluster = group.engineView().members();

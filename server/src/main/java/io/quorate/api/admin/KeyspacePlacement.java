@@ -54,9 +54,9 @@ record KeyspacePlacement(
     }
 
     /**
-     * Makes a new group's revisions start above {@code floor}, and above those of deleted keyspaces
-     * with the same name. An older cluster version does not support this, and refuses any floor
-     * other than 0.
+     * Makes a new group's revisions start above {@code floor}, and above the revisions of deleted
+     * keyspaces with the same name. If the cluster's version is too old for this feature, a floor
+     * of 0 leaves the route unchanged, and any other floor throws a gRPC error.
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
@@ -124,9 +124,13 @@ record KeyspacePlacement(
 
     /**
      * The members that may hold a replica of a quorum (leaderless) keyspace. All voters qualify. If
-     * the cluster places replicas on selected members, two more rules apply. A learner at the
-     * primary site qualifies if it holds a replica or has room for one. And as long as enough
-     * members remain, a member is left out if it is draining, or is down and holds no replica yet.
+     * the cluster places replicas on selected members, two more rules apply:
+     *
+     * <ul>
+     *   <li>A learner in the primary site also qualifies if it holds a replica or has room for one.
+     *   <li>Draining members are left out, and so are members that are down and hold no replica
+     *       yet. This rule is skipped if it would leave fewer members than the cluster has voters.
+     * </ul>
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {
         var hosts = new TreeSet<>(members.voters());

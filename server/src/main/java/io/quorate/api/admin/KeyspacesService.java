@@ -156,7 +156,10 @@ record KeyspacesService(
         Responses.checked(counted, () -> change(permit, command, request.getContext(), counted));
     }
 
-    /** Names a feature of the request that only a keyspace with a group of its own can have. */
+    /**
+     * Names a requested feature that only a keyspace with its own consensus group can have; empty
+     * if the request asks for no such feature.
+     */
     private static Optional<String> tenantFeature(CreateKeyspaceRequest request) {
         if (request.hasLoading()) return Optional.of("a load");
         return request.getLimits().getHistoryBytesMax() == 0
@@ -323,9 +326,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps a call so that its response carries the given keyspace description instead of group
-     * 1's. Group 1 does not count the keys of a keyspace that another group stores, so its
-     * description would wrongly show zero keys.
+     * Wraps a call so that its response describes the keyspace as {@code keyspace} does. Without
+     * this, the description would come from group 1 (the metadata group) and wrongly show zero
+     * keys, because group 1 does not count the keys that another group stores.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {

@@ -61,8 +61,8 @@ import java.util.function.Supplier;
 /**
  * Dumps a keyspace and loads such a dump, preserving revisions and leases.
  *
- * @param own this node's state of the group
- * @param first this node's state of group 1
+ * @param own this node's state machine of the consensus group that stores the keyspace
+ * @param first this node's state machine of group 1, which stores the cluster's metadata
  */
 record LoadingService(
         GroupContext group, KeyValueMachine own, KeyValueMachine first, RightsSync sync)
@@ -181,9 +181,9 @@ record LoadingService(
 
     /**
      * Whether the cluster version supports two features: protecting old revisions from compaction,
-     * and keeping the owners of leases when a dump is loaded. Each group records the version
-     * itself, and a new group's record lags until after its first election. So the version that
-     * group 1 (the metadata group) has recorded counts too.
+     * and keeping the owners of leases when a dump is loaded. Each group stores its own copy of the
+     * cluster version, and a new group's copy is out of date until after its first election. So
+     * this method also checks the copy in group 1 (the metadata group).
      */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())

@@ -65,10 +65,11 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
-     * A snapshot and how many clients hold it. New clients share it until the state changes.
+     * A snapshot and how many clients hold it. Clients that ask for a snapshot while the replica's
+     * data is unchanged share the same snapshot.
      *
      * @param header the header for all responses about the snapshot. It is saved here because the
-     *     replica may be moved or deleted while clients still read the snapshot
+     *     replica can be moved or deleted while clients still read the snapshot
      */
     private record HeldSnapshot(
             Manifest manifest, ResponseHeader header, int holders, long usedNanos) {

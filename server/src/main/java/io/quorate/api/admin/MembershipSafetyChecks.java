@@ -43,9 +43,9 @@ record MembershipSafetyChecks(
             new AvailabilityImpact(false, "is not open on any member yet");
 
     /**
-     * Proposes a membership change, unless it would make a keyspace outside group 1 unavailable.
-     * Group 1, which stores the membership, is not checked here: its consensus engine checks its
-     * own quorum, and whether the change is valid.
+     * Proposes a membership change, unless the change would make a keyspace unavailable. This
+     * method does not check group 1, which stores the membership, or the keyspaces in it. Group 1's
+     * consensus engine itself checks that the change is valid and keeps that group's quorum.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         requireReadable(change);

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the response to deleting a keyspace that has its own group. The keyspace's name can be
- * reused only after group 1 has also removed that group from the directory. Runs on the event loop.
+ * Delays the response to a keyspace deletion until the keyspace's name can be reused. This is
+ * needed for a keyspace with its own consensus group: the name stays taken until group 1 (the
+ * metadata group) has removed that group from its list of groups. Runs on the event loop.
  */
 final class NameRelease {
 

@@ -18,9 +18,9 @@ import io.quorate.v1.KeyspaceResponse;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a partitioned keyspace. It commits the intent to delete to group 1's log, after which the
- * cluster finishes the deletion even if the caller disconnects. Runs on the event loop of group 1's
- * leader.
+ * Deletes a partitioned keyspace. The intent to delete is first committed to the log of group 1
+ * (the metadata group). After that, the cluster finishes the deletion even if the caller
+ * disconnects. Runs on the event loop of group 1's leader.
  */
 record PartitionDeletion(GroupContext first, KeyspaceCatalog catalog, EventLoop loop) {
 

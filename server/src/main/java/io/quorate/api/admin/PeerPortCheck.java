@@ -8,9 +8,9 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 
 /**
- * Allows turning authentication on only if no member accepts plain-text peers from other machines.
- * Anyone who reaches such a peer port can impersonate a member, and so any user. Runs on the event
- * loop.
+ * Refuses to turn authentication on while any member accepts peer connections without TLS from
+ * other machines. Anyone who reaches such a peer port could impersonate a member, and thereby any
+ * user. Runs on the event loop.
  */
 public record PeerPortCheck(ServedGroup first, GrpcErrors failures, ClusterSurveyor surveyor)
         implements AuthService.Precondition {

@@ -205,9 +205,9 @@ record PlacementService(
     }
 
     /**
-     * Throws a gRPC error if a group that should span all members has not applied the latest
-     * membership change. Giving such a group an explicit replica set records every cluster member
-     * as a replica, which is correct only if every member has already joined the group.
+     * Throws a gRPC error if a group that runs on all members has not applied the latest membership
+     * change. Call this before setting the group's number of replicas. That change records every
+     * cluster member as a replica, which is correct only if every member has joined the group.
      */
     private void requireAllMembers(GroupId id) {
         if (directory()

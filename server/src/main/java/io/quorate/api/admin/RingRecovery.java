@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Recovers a quorum keyspace that is stuck waiting for removed replicas to hand over their keys, or
- * whose replicas have all lost data. The keyspace continues with the data on the replicas that
- * respond. Only an operator can start this recovery; it is never automatic. Runs on the event loop
- * of group 1's leader.
+ * Recovers a quorum (leaderless) keyspace from one of two faults: the keyspace is stuck waiting for
+ * removed replicas to hand over their keys, or all its replicas have lost data. Afterwards the
+ * keyspace continues with the data on the replicas that respond. Only an operator can start this
+ * recovery; it is never automatic. Runs on the event loop of the leader of group 1 (the metadata
+ * group).
  */
 record RingRecovery(GroupContext context, ServedGroup first) {
 
     /**
-     * Stops waiting for the removed replicas that are down, abandoning their data. Without {@code
-     * acceptsLoss}, this is a dry run that only lists them.
+     * Stops waiting for the removed replicas that are down, and abandons their data. If {@code
+     * acceptsLoss} is false, this is a dry run that only lists those replicas.
      */
     void recover(
             KeyspaceLocation home,
@@ -66,8 +67,8 @@ record RingRecovery(GroupContext context, ServedGroup first) {
 
     /**
      * The commands that abandon these removed replicas without waiting for their keys. The first
-     * command starts a new backup history (timeline), so that pruning old backups spares the last
-     * one that still has the lost keys.
+     * command starts a new timeline of the cluster, as a restore does. Pruning of old backups keeps
+     * the last backup of the old timeline, which still has the abandoned keys.
      */
     private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
         List<Command> commands = new ArrayList<>();

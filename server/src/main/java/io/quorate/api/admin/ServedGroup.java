@@ -41,8 +41,8 @@ public record ServedGroup(
         Supplier<Condition> condition) {
 
     /**
-     * The replica's problems. {@code health} names only the worst one, so {@code isCorrupt} and
-     * {@code isDormant} report their problems even when there is a worse one.
+     * The replica's problems. {@code health} names only the worst problem. {@code isCorrupt} and
+     * {@code isDormant} are separate fields, so that a worse problem does not hide these two.
      *
      * @param isDormant whether the replica's store could not be opened
      */
@@ -56,8 +56,9 @@ public record ServedGroup(
     }
 
     /**
-     * Whether this replica accepts client calls. In a group on all members, each voter and learner
-     * does. In a placed group, which lives on only some members, the target of a move does not yet.
+     * Whether this replica accepts client calls. In a group that runs on all members, every voter
+     * and learner accepts calls. In a group that runs on only some members, a new replica that is
+     * still being moved to this node does not accept calls yet.
      */
     public boolean serves(Directory newest) {
         Members members = engineView.members();

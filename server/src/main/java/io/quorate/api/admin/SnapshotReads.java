@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Passes each read and release of a backup's snapshot to the service that took the snapshot. The
- * node serves these calls itself, instead of routing them to a group. So a backup can continue
- * after the replica that it copies has moved to another member. Runs on the event loop.
+ * Routes a backup client's calls to read or release a snapshot. Each call goes to the service that
+ * took the snapshot, and not through the usual routing by group. So a backup can continue after the
+ * replica that it copies has moved to another member. Runs on the event loop.
  */
 public final class SnapshotReads {
 

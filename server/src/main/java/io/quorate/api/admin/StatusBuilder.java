@@ -155,8 +155,9 @@ record StatusBuilder(
     }
 
     /**
-     * A node's peer address, taken from the member list of group 1, which spans the cluster. A
-     * group that lives on only some members has no addresses in its own list.
+     * A node's peer address, taken from the member list of group 1, which has all members of the
+     * cluster. This is needed for a group that lives on only some members, because such a group's
+     * own member list has no addresses.
      */
     private String peerAddress(NodeId node) {
         return localGroups

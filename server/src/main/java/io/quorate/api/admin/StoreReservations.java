@@ -26,8 +26,8 @@ final class StoreReservations {
     private final PeerDirectory peers;
 
     /**
-     * Where each pending keyspace will be stored. A keyspace is pending from when its creation is
-     * proposed until the call is answered.
+     * Where each keyspace that is being created will be stored. An entry is added when the creation
+     * is proposed, and removed when the call is answered.
      */
     private final List<Route> pendingCreations = new ArrayList<>();
 

@@ -22,16 +22,19 @@ record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
     /**
      * Throws a gRPC error unless the cluster version is at least {@link
-     * ClusterVersion#WITH_TENANTS}. Each group records the version itself, and a new group's record
-     * lags until shortly after its first election. So the version that group 1 (the metadata group)
-     * has recorded counts too.
+     * ClusterVersion#WITH_TENANTS}. Each group stores its own copy of the cluster version, and a
+     * new group's copy is out of date until shortly after its first election. So it is enough if
+     * the copy in group 1 (the metadata group) is new enough.
      */
     void requireTenants(String feature) {
         if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)
             require(feature, ClusterVersion.WITH_TENANTS);
     }
 
-    /** Throws a gRPC error unless the group has this cluster version. */
+    /**
+     * Throws a gRPC error unless the cluster version stored in this group is at least {@code
+     * version}.
+     */
     void require(String feature, int version) {
         if (state.clusterVersion() < version)
             throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");

@@ -1,6 +1,7 @@
 /**
- * The administrative services: keyspaces, members, groups, placement, sites, snapshots, history,
- * bulk loading and diagnostics. This package must not know the listeners, or the other APIs.
+ * The administrative services: keyspaces, members, groups, placement, sites, snapshots, compaction
+ * of old revisions, bulk loading and diagnostics. This package must not depend on the network
+ * listeners or on the other APIs.
  *
  * <p>Start reading at {@link io.quorate.api.admin.AdminServices}.
  */

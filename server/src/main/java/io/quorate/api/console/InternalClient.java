@@ -40,7 +40,10 @@ import java.util.function.Function;
  */
 public final class InternalClient implements AutoCloseable {
 
-    /** The timeout of a status call. It is below the poll interval, in case a member hangs. */
+    /**
+     * The timeout of a status call. It is shorter than the console's poll interval, so that a call
+     * to a hung member ends before the next poll.
+     */
     private static final long STATUS_MILLIS_MAX = 800;
 
     /** The timeout of a sign-in. It is long, as many passwords may be queued for slow hashing. */
@@ -169,9 +172,9 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * Asks another member about itself. While authentication is off, this asks the member directly
-     * at its client port, which works even if its peers cannot reach it. Otherwise this node
-     * forwards the call.
+     * Asks another member about itself. While authentication is off, the call goes directly to the
+     * member's client port, which works even if the member's peers cannot reach it. While
+     * authentication is on, the call goes to this node's dispatcher, which forwards it.
      */
     private <Q, A> CompletionStage<A> ask(
             MemberStatus.Peer member, MethodDescriptor<Q, A> method, Q request) {
@@ -206,7 +209,8 @@ public final class InternalClient implements AutoCloseable {
             Q message,
             Function<List<A>, T> decode) {
         var headers = new Metadata();
-        // With this header, a keyspace that the user may not see is refused like a missing one.
+        // Name the keyspace in a header too. A keyspace that the user may not see then gives the
+        // same error as a keyspace that does not exist.
         if (!keyspace.isEmpty()) headers.put(KeyspaceHeader.KEY, keyspace);
         locationOf
                 .apply(keyspace)

@@ -44,7 +44,10 @@ public record InternalKeyWriter(InternalClient client) {
         record Unknown(String why) implements Outcome {}
     }
 
-    /** Replaces all of a key's values. The future fails only for a missing credential or right. */
+    /**
+     * Sets a key's value. In a quorum (leaderless) keyspace, this replaces all concurrent values of
+     * the key. The future fails only if a credential or a permission is missing.
+     */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
         var read = GetRequest.newBuilder().setContext(context(keyspace)).setKey(toWire(key));
@@ -60,8 +63,9 @@ public record InternalKeyWriter(InternalClient client) {
     }
 
     /**
-     * A request context with the causal context (version vector) of an earlier read. In a quorum
-     * keyspace, a put with it replaces the values that were read, instead of adding a sibling.
+     * A request context that carries the causal context (version vector) of an earlier read. In a
+     * quorum (leaderless) keyspace, a put with this context replaces the values that were read.
+     * Without the context, the put would add a concurrent value beside them.
      */
     private static RequestContext replacing(String keyspace, GetResponse seen) {
         var options =

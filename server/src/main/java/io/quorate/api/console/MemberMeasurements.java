@@ -58,7 +58,7 @@ public record MemberMeasurements(MeasureResponse report) {
                 .end();
     }
 
-    /** The worst thing that is true of a replica, or else its role. */
+    /** A label for the replica's worst problem, or for its role if it has no problem. */
     private static String state(GroupReplicaFacts replica) {
         Role role = replica.getGroup().getRole();
         if (replica.getDivided()) return "diverged";

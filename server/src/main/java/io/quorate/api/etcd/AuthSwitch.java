@@ -95,8 +95,8 @@ final class AuthSwitch {
     }
 
     /**
-     * Serves etcd's AuthEnable. Callers who have not signed in act as the user "anonymous", so this
-     * method forces them to sign in by revoking all of that user's roles.
+     * Serves etcd's AuthEnable by revoking all roles of the user "anonymous". Callers who have not
+     * signed in act as that user, so from then on callers must sign in.
      */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.waits()

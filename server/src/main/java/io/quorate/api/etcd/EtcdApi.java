@@ -264,10 +264,12 @@ public final class EtcdApi {
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
         // If this member has lost its leader, refuse a sign-in, so that the client tries another
-        // member. etcd's Go client signs in before each new stream, and other members may not
-        // recognize an auth token issued here. But allow the sign-in if any user has a default
-        // ("home") keyspace of their own. The consensus group that stores that keyspace may still
-        // work while the one that stores the users has no leader.
+        // member. etcd's Go client signs in before each new stream, and other members might not
+        // recognize an auth token issued here.
+        //
+        // The exception is a cluster in which some user has their own default ("home") keyspace.
+        // That keyspace's consensus group can still work while the group that stores the users has
+        // no leader, so the user must be able to sign in.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

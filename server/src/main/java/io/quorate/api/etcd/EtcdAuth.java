@@ -70,9 +70,11 @@ final class EtcdAuth {
 
     /**
      * Whether {@code name} is the user root that Quorate created automatically, and that no etcd
-     * client has added yet. Until authentication is enabled, that user is hidden from etcd clients,
-     * or their setup scripts would skip adding it. Adding root always stores a password hash
-     * ({@link User#NO_PASSWORD} if there is no password), so an empty hash means "not added".
+     * client has added yet. Until authentication is enabled, that user is hidden from etcd clients.
+     * Otherwise their setup scripts would see root and skip adding it.
+     *
+     * <p>An empty password hash means "not added", because adding root always stores a hash ({@link
+     * User#NO_PASSWORD} if there is no password).
      */
     private static boolean isUnaddedRoot(Accounts accounts, String name) {
         return name.equals(User.ROOT)

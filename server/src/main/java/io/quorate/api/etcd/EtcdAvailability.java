@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member accepts etcd clients in one group. It refuses them while it is still
- * far behind after starting, after its removal from the cluster, and if it has lost its disk. The
- * reason is that etcd clients spread their calls over all members that respond, and expect lagging
- * or removed members not to respond. Runs on the event loop.
+ * Decides whether this member accepts etcd clients for one consensus group. The member refuses them
+ * in three cases: it is still far behind after starting, it was removed from the cluster, or it has
+ * lost its disk. The reason is that etcd clients spread their calls over all members that respond,
+ * and expect lagging or removed members not to respond. Runs on the event loop.
  */
 final class EtcdAvailability {
 
@@ -19,9 +19,9 @@ final class EtcdAvailability {
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * For this long after a member starts, even reads that need no leader wait for the member to
-     * find one. If the group has a leader, the member finds it within this time, so the member's
-     * first response is up to date.
+     * For this long after a member starts, it delays even the reads that need no leader, while it
+     * looks for the group's leader. This is long enough to find an existing leader, so that the
+     * member's first response is up to date.
      */
     private static final long STARTING_LOCAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 

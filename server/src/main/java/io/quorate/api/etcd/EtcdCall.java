@@ -33,8 +33,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * One call of an etcd client. It calls Quorate's API in process through the {@link Dispatcher}, and
- * cancels those calls if the client leaves. It runs, and completes futures, on the event loop.
+ * One call of an etcd client. It is served by in-process ("inner") calls to Quorate's API, which go
+ * through the {@link Dispatcher} and are canceled if the client leaves. Runs on the event loop, and
+ * completes its futures there.
  */
 final class EtcdCall {
 
@@ -226,8 +227,8 @@ final class EtcdCall {
     /**
      * Like {@link #ask}, for a request that only reads.
      *
-     * @param isLocal whether the next attempt reads this member's own state: see {@link
-     *     ReadLevel#IS_LOCAL}
+     * @param isLocal whether the next attempt reads from this member's own replica, without asking
+     *     the leader: see {@link ReadLevel#IS_LOCAL}
      */
     <Q, A> CompletableFuture<A> ask(
             MethodDescriptor<Q, A> method, Q request, BooleanSupplier isLocal) {
@@ -247,8 +248,8 @@ final class EtcdCall {
     }
 
     /**
-     * Retries a unary call as {@link #ask} would, after the caller's own first attempt, started at
-     * {@code startNanos}, has failed.
+     * Retries a unary call as {@link #ask} would. The caller has made the first attempt itself:
+     * that attempt began at {@code startNanos}, and ended with {@code failure}.
      */
     <Q extends Message, A> CompletableFuture<A> retry(
             MethodDescriptor<Q, A> method,

@@ -54,7 +54,10 @@ final class EtcdCluster {
                 .thenApply(members -> members(call, members));
     }
 
-    /** Builds the member list. Its URLs use https if this call does, because clients dial them. */
+    /**
+     * Builds the member list. Clients connect to the listed URLs, so the URLs use https if this
+     * call arrived over TLS.
+     */
     private static Etcd.MembersResponse members(EtcdCall call, List<Member> members) {
         String scheme = call.isEncrypted() ? "https://" : "http://";
         var response = Etcd.MembersResponse.newBuilder().setHeader(call.header());

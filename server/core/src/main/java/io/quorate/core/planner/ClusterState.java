@@ -85,8 +85,8 @@ public record ClusterState(
     }
 
     /**
-     * Orders nodes so that the best one to remove from {@code among}, as a replica or voter, comes
-     * last. It prefers to remove the least healthy node, then a draining node, and then the node
+     * Orders the nodes {@code among} for the removal of a replica or voter. The best node to remove
+     * comes last: the least healthy node, in a tie a draining node, and in a further tie the node
      * whose removal leaves the most zones and hosts.
      */
     Comparator<NodeId> byRemovalOrder(Collection<NodeId> among) {

@@ -23,10 +23,11 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Plans the work that must precede the group's next replica move. It cancels a move or a
-     * switchover (a transfer of the group's votes to the primary site) that cannot finish, or
-     * starts a switchover that is due. Returns true if there is no such work and no move is
-     * running, so a new move may begin.
+     * Plans the work that must precede the group's next replica move. That work is to cancel a move
+     * or a switchover that cannot finish, or to start a switchover that is due. A switchover makes
+     * the group's replicas in the primary site (data center) its voters.
+     *
+     * @return whether a new move may begin, because there is no such work and no move is running
      */
     boolean finishOpenWork() {
         SortedSet<NodeId> voting = voting();
@@ -110,9 +111,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
         if (plan.isPaused()) return Optional.of(SitePlan.PAUSED);
         if (!cluster.groups().containsKey(group))
             return Optional.of("the group has no leader, or is divided: see 'kvctl digest'");
-        // Do not remove a surplus replica that is due to become a learner but still votes. The
-        // switchover (the transfer of votes to another site) that demotes it may yet be cancelled,
-        // and the group would then need that replica's vote.
+        // During a switchover to another site (data center), a surplus replica can be due to become
+        // a learner but still vote. Do not remove that replica yet: if the switchover is cancelled,
+        // the group needs the replica's vote.
         if (move.reason() == Reason.COPIES
                 && move.from()
                         .flatMap(set::replicaOn)

@@ -18,9 +18,10 @@ public record InitialReplicas(
         List<NodeId> voters, List<NodeId> learners, Optional<String> whyTooFew) {
 
     /**
-     * Chooses the nodes for a new group. {@code reserved} accounts for replicas that are already
-     * planned but not yet recorded in the cluster's list of groups: it names a node once for each
-     * such replica.
+     * Chooses the nodes for a new group.
+     *
+     * @param reserved the nodes of replicas that are already planned, but not yet recorded in the
+     *     cluster's list of groups. A node appears once for each such replica
      */
     public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
         List<NodeId> voters = new ArrayList<>();

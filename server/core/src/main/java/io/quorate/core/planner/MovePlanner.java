@@ -94,9 +94,8 @@ public final class MovePlanner {
 
     /**
      * Chooses the node whose replica to remove from a group that has too many. Learners are removed
-     * first. In a tie the leader is kept. That matters if the replicas have diverged and the
-     * operator has chosen which state to keep, because the leader is a replica with the chosen
-     * state.
+     * first. In a tie the leader is kept. This matters after the replicas' data has diverged: the
+     * operator chooses which data to keep by making a replica with that data the leader.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

@@ -76,10 +76,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A move in a ring (a leaderless keyspace's replica set) stalls while one of the ring's
-        // nodes is down or removed. Do not count a stalled move toward MOVES_MAX, the limit on
-        // concurrent moves per node. Otherwise it could block the moves that rebuild the absent
-        // node's other replicas.
+        // A ring is a leaderless keyspace's replica set. A move in a ring stalls while one of the
+        // ring's nodes is down or removed. Do not count a stalled move toward MOVES_MAX, the limit
+        // on concurrent moves per node. Otherwise the stalled move could block the moves that
+        // rebuild the absent node's other replicas.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);

@@ -97,9 +97,11 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // Destinations are served emptiest first. If one must wait for other moves to finish, the
-        // nodes that could give it a replica are reserved for it in this set. Otherwise they would
-        // give their replicas to a fuller destination, and a second move would be needed later.
+        // The loop below fills the node with the fewest replicas first. That node can be unable to
+        // take all its replicas now, because other moves must finish first. The source nodes of its
+        // postponed moves then go into this set, and the rest of the loop takes no replica from
+        // those sources. Otherwise their spare replicas would go to a fuller node, and would have
+        // to move a second time later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {

@@ -15,10 +15,10 @@ import java.util.TreeSet;
 
 /**
  * The rules for moving the replicas of one ring (a leaderless, Dynamo-style keyspace). The planner
- * moves them only for a repair, a drain or a site switchover, and never to balance load, because a
- * move has two costs. Each new replica uses up one of the ring's {@link Dot#SEATS_MAX} replica
- * numbers, which are never reused. And during a move, a request that overrides the R or W quorum
- * may miss a write.
+ * moves these replicas only for a repair, a drain or a switchover to another site. It never moves
+ * them to balance load, because a move has two costs. First, each new replica uses up one of the
+ * ring's {@link Dot#SEATS_MAX} replica numbers, which are never reused. Second, during a move, a
+ * request that overrides the R or W quorum can miss a write.
  */
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
@@ -59,9 +59,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Plans to add the keyspace's missing replicas. {@code left} lists the nodes that still have
-     * one. Adding removes no replica, so it need not wait for other moves or for nodes that are
-     * down, and goes ahead even if the operator has paused replica moves.
+     * Plans to add the keyspace's missing replicas. {@code left} lists the nodes that still have a
+     * replica. This change removes no replica, so it need not wait for other moves or for nodes
+     * that are down. The change goes ahead even if the operator has paused replica moves.
      */
     private void fill(SortedSet<NodeId> left) {
         NodeLoads loads = plan.loads;
@@ -82,9 +82,13 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Whether to cancel the ring's running move: it empties a node that is draining or in another
-     * site, and a destination node has been down too long, is draining, or has a full disk. A move
-     * can be cancelled only while all old replicas still exist.
+     * Whether to cancel the ring's running move. All of these must hold:
+     *
+     * <ul>
+     *   <li>The move takes a replica off a node that is draining or in another site.
+     *   <li>A destination node has been down too long, is draining, or has a full disk.
+     *   <li>All old replicas still exist, and the operator has not paused replica moves.
+     * </ul>
      */
     private boolean mustCancel() {
         var move = RingMove.of(ring);
@@ -100,9 +104,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * If a replica is down, a message that names it as the reason why the ring cannot move. A move
-     * needs all replicas. Abandoning a replica may lose writes, so that decision is left to the
-     * operator.
+     * A message that names a replica that is down; empty if there is none. Such a replica blocks
+     * the ring's moves, because a move needs all replicas. Abandoning the replica could lose
+     * writes, so that decision is left to the operator.
      */
     private Optional<String> whyStuck(List<NodeId> holders) {
         return holders.stream()

@@ -80,9 +80,10 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // Consider only the destinations that spread the group over the most zones and hosts. A
-            // repair may use any of them that is not busy with other moves. Any other move may use
-            // only those that hold the fewest replicas, and waits while all of those are busy.
+            // Consider only the best destinations: those that spread the group over the most zones
+            // and hosts. A repair takes any best destination that is not busy with other moves. All
+            // other moves also require the destination to have the fewest replicas, and wait while
+            // every such destination is busy.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =

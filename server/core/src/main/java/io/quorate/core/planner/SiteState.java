@@ -69,8 +69,8 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
     }
 
     /**
-     * How many replicas a group should have in this site, given its replication factor {@code
-     * ofGroup}. A standby site with fewer members than that gets one replica per member.
+     * How many replicas a group should have in this site. This is the group's replication factor,
+     * {@code ofGroup}, except that a standby site gets at most one replica per member.
      */
     public int copies(int ofGroup) {
         return isPrimary ? ofGroup : Math.min(ofGroup, cluster.nodes().size());
