@@ -50,11 +50,14 @@ import java.util.function.Supplier;
  *
  * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
  * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
- * client. {@link MethodSpecs} says which methods need the leader: writes do, and reads do not.
+ * client. {@link MethodSpecs} says which methods need the leader: writes, and the few reads of
+ * what only the leader knows, such as the time that a lease has left.
  *
  * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
- * routed in the two steps above. Outside the default keyspace, {@link #routeEtcd} first says on
- * which node that translation runs.
+ * routed in the two steps above. A transaction that etcd would serve without a leader, such as one
+ * of serializable reads, counts as a read there. Every node has the default keyspace, and
+ * translates its calls itself. For another keyspace, {@link #routeEtcd} says on which node the
+ * translation runs. If that is another node, {@link #route} picks it for the untranslated call.
  *
  * <p>A quorum keyspace has no leader, so every node takes its calls. Its protocol then passes each
  * write to a replica ({@code core.dynamo.WriteForwarder}).
@@ -143,7 +146,7 @@ public final class Router {
      *       forwarded again.
      *   <li>If a header names another member, the call goes there.
      *   <li>If only some nodes have replicas of the group, and this node has none, the call goes to
-     *       one that has.
+     *       one that has. A call that asks about this node's own replica fails instead.
      *   <li>If only the leader can serve the call and another member leads, the call goes there.
      *   <li>Otherwise this node serves the call. If it is a follower, its service may still answer
      *       "not the leader", with the leader's address.
@@ -243,8 +246,8 @@ public final class Router {
         if (spec.is(Trait.OF_MEMBER)) throw errors.noReplica(placed.nodes());
         boolean isStream = spec.method().getType() == MethodType.SERVER_STREAMING;
         boolean isRead = isStream || spec.is(Trait.READ_ONLY);
-        // Forward a stream, such as a watch, instead of redirecting it: the Java client does not
-        // follow redirects for streams.
+        // Forward a stream of responses, such as a watch of Quorate's API, instead of redirecting
+        // it: the Java client does not follow redirects for streams.
         if (RedirectHeader.isIn(headers) && !isStream) {
             var redirect = replicas.redirect(placed, isRead && !spec.is(Trait.AT_LEADER), errors);
             if (redirect.isPresent()) throw redirect.get();
