@@ -56,7 +56,7 @@ public final class CallAuthorizer {
          */
         record Doubtful() implements Verdict {}
 
-        /** Refused for good: no change of the rights can allow the call. */
+        /** Refused at once, without waiting for a newer copy of the rights. */
         record Rejected(StatusRuntimeException why) implements Verdict {}
     }
 

@@ -52,7 +52,7 @@ record ReplicaWaits(EtcdCall call) {
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
         // Do not wait if this node has no replica, or its replica has stopped serving. The client's
-        // next calls are then forwarded to the leader, which has the write.
+        // next calls are then forwarded, and only a serializable read may miss the write.
         if (node().revision() >= revision || !node().isLocal() || !node().group().serves())
             return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 final class PageWindow {
 
     /**
-     * The most bytes of pages that range reads may be fetching at once. Even if three replicas each
-     * send this much, the total fits the memory budget for requests.
+     * No further range read starts while pages of this many bytes are being fetched. Even if three
+     * replicas each send this much, the total fits the memory budget for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 
