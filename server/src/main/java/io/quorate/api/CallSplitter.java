@@ -8,24 +8,25 @@ import io.quorate.core.engine.GroupId;
 import java.util.Optional;
 
 /**
- * Tells the {@link Router} whether a call to a partitioned keyspace spans several partitions or
- * needs another partition than the one it was sent to, and how to serve such a call. Each partition
- * is a consensus group.
+ * Helps the {@link Router} with calls to a partitioned keyspace, in which each partition is a
+ * consensus group. It detects a call that spans several partitions or was sent to the wrong
+ * partition, and plans how to serve that call.
  */
 public interface CallSplitter {
 
     /**
-     * Plans how to split a single-request call among partitions; empty if {@code group} can serve
-     * the call alone. Throws a gRPC error if the call spans partitions but cannot be split.
+     * Plans how to split a call that has a single request among the partitions that it needs.
+     * Returns empty if {@code group} can serve the call alone. Throws a gRPC error if the call
+     * spans partitions but cannot be split.
      *
-     * @param router routes the parts
+     * @param router routes each part of the split call to its partition
      */
     <Q, A> Optional<CallRoute.Split<Q, A>> split(
             Router router, GroupId group, MethodDescriptor<Q, A> method, Q request);
 
     /**
-     * The error for a stream's request that has keys outside this group's partition; empty if the
-     * group can serve the request.
+     * Checks one request of a streaming call. Returns an error if the request has keys outside the
+     * partition that {@code group} stores, and empty if the group can serve the request.
      */
     Optional<StatusRuntimeException> whyNotIn(GroupId group, Object request);
 }

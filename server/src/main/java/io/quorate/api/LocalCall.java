@@ -72,7 +72,12 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     private boolean isEnded;
     private volatile boolean isCancelled;
 
-    /** {@code tracers} record memory use and metrics. Pass none if an outer call records them. */
+    /**
+     * Creates a call that has not started yet.
+     *
+     * @param tracers record the call's memory use and metrics. Pass an empty list if this call
+     *     serves another call that already records them
+     */
     public LocalCall(
             EventLoop loop,
             Context context,

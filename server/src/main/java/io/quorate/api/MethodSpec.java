@@ -63,8 +63,8 @@ public record MethodSpec<Q>(
          */
         OF_MEMBER,
         /**
-         * The method operates on one keyspace or on that keyspace's group. A header or the user's
-         * own default ("home") keyspace may select the keyspace.
+         * The method operates on one keyspace, or on that keyspace's consensus group. The keyspace
+         * can come from a gRPC header, or be the calling user's default ("home") keyspace.
          */
         IN_KEYSPACE,
         /**
@@ -82,17 +82,19 @@ public record MethodSpec<Q>(
     }
 
     /**
-     * The keyspaces that a request names, which determine its route. If they are in several groups,
-     * the request goes to the lowest-numbered group.
+     * The keyspaces that a request names, which determine its route. If these keyspaces are in
+     * several consensus groups, the request goes to the lowest-numbered group.
      *
-     * @param mayBeRing whether the request may be routed to a quorum (leaderless) keyspace. If
-     *     false, a request that names such a keyspace goes to the default group, group 1
+     * @param mayBeRing whether the request can be routed to a quorum (leaderless) keyspace. If
+     *     false, a request that names such a keyspace goes to group 1, the consensus group of the
+     *     default keyspace
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
         /**
-         * The target of a request that is not routed by keyspace. The request goes to the group
-         * that the call's header names, or else to the default group, group 1.
+         * The target of a request that is not routed by keyspace. The request goes to the consensus
+         * group that the call's header names. Without that header it goes to group 1, the group of
+         * the default keyspace.
          */
         static final Target NONE =
                 new Target(List.of(), RequestContext.getDefaultInstance(), false);

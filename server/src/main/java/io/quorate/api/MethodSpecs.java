@@ -40,7 +40,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The table of Quorate's API methods. A node does not start if a method has no row. */
+/**
+ * The table that holds a {@link MethodSpec} for each of Quorate's API methods. A node refuses to
+ * start if a method is missing from the table.
+ */
 public final class MethodSpecs {
 
     /** The services of the API. The client port and the peer port both serve all of them. */

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Finds the newest backup at a destination: the backup whose data is a later state of every other
- * backup's data.
+ * Finds the newest of the backups stored in one place. A backup is the newest if its data is a
+ * later state of the data in each of the other backups.
  */
 final class NewestBackup {
 
@@ -70,15 +70,16 @@ final class NewestBackup {
      * Whether {@code newest} is a later state of the same data as {@code earlier}, so that a
      * restore should prefer {@code newest}.
      *
-     * <p>Each restore or failover begins a new history (timeline), which branches off the old
-     * history at some revision. If {@code earlier} is from such an old history, the result is false
-     * when:
+     * <p>Each restore or failover begins a new timeline of the data, which branches off the old
+     * timeline at some revision. If {@code earlier} is from an old timeline, the result is false in
+     * two cases:
      *
      * <ul>
-     *   <li>{@code earlier} was saved after the new history's first backup, which shows that the
-     *       old cluster kept running; or
-     *   <li>{@code earlier} has writes that a restore left out. Writes lost in a failover do not
-     *       count, because the same cluster continued.
+     *   <li>{@code earlier} was saved after the new timeline's first backup, which shows that the
+     *       old cluster kept running.
+     *   <li>The old timeline ended with a restore, and {@code earlier} has writes from after the
+     *       restored revision. This does not apply to a failover, because there the same cluster
+     *       continued, even if it lost writes.
      * </ul>
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {

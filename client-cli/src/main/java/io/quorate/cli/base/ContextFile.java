@@ -60,9 +60,10 @@ final class ContextFile {
     }
 
     /**
-     * Reads the named context. Without a name, reads the default context if the file has one.
+     * Reads the context (a saved set of connection settings) with this name. Without a name, reads
+     * the default context if the contexts file has one.
      *
-     * @throws IllegalArgumentException if the file is wrong, or does not have the name
+     * @throws IllegalArgumentException if the file is invalid, or has no context with this name
      */
     static Optional<Context> find(Optional<String> name, Map<String, String> environment) {
         Optional<Path> file = file(environment);

@@ -94,9 +94,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * The best remedy for each fault, without duplicates. If a fault has another remedy besides
-     * starting nodes, returns that other remedy. The operator needs to know what that remedy would
-     * lose, in case no node starts.
+     * The best remedy for each fault, without duplicates. The advice to start stopped members is
+     * chosen only if a fault has no other remedy. The members might not start, so the operator
+     * needs to know what data the other remedy would lose.
      */
     private List<Step> firstSteps() {
         return findings.stream()

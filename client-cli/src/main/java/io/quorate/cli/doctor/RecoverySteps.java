@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Builds the step, with all its commands, that continues a cluster with a chosen set of surviving
- * members.
+ * Builds the doctor's advice for disaster recovery: one step with all the commands that bring the
+ * cluster back into service on a chosen set of surviving members.
  */
 record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
 
     Step step() {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
-        // A recovery may leave leaderless (quorum) keyspaces empty, so add advice on refilling them
-        // from a backup. With 'kvd --sole-survivor' that advice would come too early, because the
-        // operator must first run 'keyspace recover'. The doctor gives the advice later, together
-        // with that command.
+        // Disaster recovery can leave quorum (leaderless) keyspaces empty, so add advice on
+        // refilling them from a backup. The exception is 'kvd --sole-survivor', after which the
+        // operator must first run 'keyspace recover'. In that case the doctor gives the advice
+        // later, when it advises 'keyspace recover'.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -102,8 +102,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
-        // Turn the scrub (the background scan for corruption) back on where a replica has wrong
-        // rows. Such rows pass their checksums, so only the scrub keeps the node from serving them.
+        // The scrub (the background scan for corruption) was turned off above. Turn it back on by
+        // restarting each member that has a replica with wrong rows. Such rows pass their
+        // checksums, so only the scrub keeps the member from serving them.
         actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
@@ -163,12 +164,13 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The ids to list as lost in the recovery command: normally those of {@code stopped}.
+     * The ids of the nodes that the disaster recovery command declares lost. Normally these are the
+     * nodes in {@code stopped}.
      *
-     * <p>If {@code stopped} is empty, falls back to the removed nodes that are still voters of a
-     * group without a majority. There is no fallback if the cluster has been recovered before. The
-     * command could then name the nodes that the earlier recovery removed, and the cluster would
-     * mistake the command for a retry of that recovery.
+     * <p>If {@code stopped} is empty, returns the nodes that were removed from the cluster but are
+     * still voters of a group that has no majority. After an earlier disaster recovery, returns an
+     * empty list instead. Otherwise the command could name the same nodes as the earlier recovery,
+     * and the cluster would mistake the command for a retry.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

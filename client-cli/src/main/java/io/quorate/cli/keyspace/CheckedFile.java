@@ -51,7 +51,10 @@ record CheckedFile(Path path, KeyspaceFile.Summary summary) {
                         .formatted(held, unit, limit));
     }
 
-    /** Reads the file again, and stores its keys and leases. */
+    /**
+     * Loads the file's keys and leases into the keyspace. Throws if the file has changed since its
+     * integrity check.
+     */
     void load(KeyspaceLoader loader, String defaultUser, Runnable afterKey) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(path))) {
             if (!loader.mergeFile(in, afterKey, defaultUser).equals(summary.hash()))

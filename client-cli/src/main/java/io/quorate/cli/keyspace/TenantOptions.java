@@ -68,7 +68,10 @@ final class TenantOptions {
         owner.ifPresent(user -> client.users().setHome(user, keyspace));
     }
 
-    /** What to say after {@link #setOwner} has failed. */
+    /**
+     * The end of the message to print if {@link #setOwner} has failed. It names the command that
+     * sets the owner.
+     */
     String ownerAdvice(String keyspace) {
         return "may lack its owner: run 'kvctl user set-home "
                 + owner.orElseThrow()

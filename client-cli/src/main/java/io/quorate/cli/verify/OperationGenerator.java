@@ -86,7 +86,10 @@ final class OperationGenerator {
         }
     }
 
-    /** A run's final reads. They cover every key, so that a lost write shows in the history. */
+    /**
+     * The reads that end a test run. They cover every key, so that the checkers can detect a lost
+     * write.
+     */
     static List<Invocation> last(int registers, ListNames lists) {
         List<Invocation> reads = new ArrayList<>(ranges());
         for (int i = 0; i < registers; i++) {

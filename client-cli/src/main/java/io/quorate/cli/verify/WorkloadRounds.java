@@ -100,7 +100,9 @@ final class WorkloadRounds {
         }
     }
 
-    /** The members that did not answer the final reads at the end of at least one test round. */
+    /**
+     * The members that, in at least one test round, did not answer the reads that end the round.
+     */
     List<String> unread() {
         return List.copyOf(unread);
     }

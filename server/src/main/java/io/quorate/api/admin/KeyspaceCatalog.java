@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
 
     /**
-     * The replica set of a quorum keyspace; empty for other keyspaces. Always empty outside group
-     * 1, because only that group stores the keyspace directory.
+     * The replica set of a quorum (leaderless) keyspace; empty for other keyspaces. Only the
+     * cluster's metadata group (group 1) stores where keyspaces live, so the result is always empty
+     * in any other group.
      */
     Optional<Ring> ringOf(int keyspace) {
         return group.state().directory().locations().stream()
@@ -34,8 +35,8 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The quorum keyspace with this name. Always empty if this object serves a group other than
-     * group 1, because only group 1 alters and deletes quorum keyspaces.
+     * The quorum (leaderless) keyspace with this name. Only the cluster's metadata group (group 1)
+     * alters and deletes quorum keyspaces, so the result is always empty in any other group.
      */
     Optional<Keyspace> quorumKeyspace(String name) {
         return localGroups
@@ -73,8 +74,8 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The location of a partitioned keyspace's first partition. Always empty outside group 1,
-     * because only that group stores the keyspace directory.
+     * The location of a partitioned keyspace's first partition. Only the cluster's metadata group
+     * (group 1) stores where keyspaces live, so the result is always empty in any other group.
      */
     Optional<KeyspaceLocation> partitioned(String name) {
         return group.state()
@@ -115,7 +116,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         return plain.build();
     }
 
-    /** The group that the keyspace directory lists for a keyspace; this group if it lists none. */
+    /**
+     * The consensus group that stores a keyspace, according to the directory of keyspace locations.
+     * If the directory has no entry for the keyspace, returns this catalog's own group.
+     */
     private GroupId groupOf(Keyspace keyspace) {
         return group.state()
                 .directory()
@@ -125,8 +129,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspaces of the cluster that pass a filter. Group 1 lists their names. A keyspace's
-     * details come from the local replica of its group, or else from that group's last report.
+     * Describes the cluster's keyspaces whose ids pass {@code isWanted}. The names come from the
+     * cluster's metadata group (group 1). A keyspace's details come from this node's replica of the
+     * keyspace's group, or else from the last report that the group's leader sent.
      */
     List<io.quorate.v1.Keyspace> keyspaces(IntPredicate isWanted) {
         Map<GroupId, ServedGroup> held =
@@ -155,7 +160,7 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
 
     /**
      * The current description (size and limits) of the keyspace or partition at a location; empty
-     * if its group or ring has deleted it.
+     * if the keyspace has been deleted.
      */
     private Optional<io.quorate.v1.Keyspace> current(
             KeyspaceLocation location, Map<GroupId, ServedGroup> held) {
@@ -184,7 +189,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
                 .map(last -> isSilent ? withUnknownSize(location, last) : toWire(last));
     }
 
-    /** Describes a keyspace or partition whose group is lost, or has not reported to this node. */
+    /**
+     * Describes a keyspace or partition, with its size marked as unknown. Used when its consensus
+     * group is lost, or this node has no current report from that group's leader.
+     */
     private io.quorate.v1.Keyspace withUnknownSize(KeyspaceLocation location, Keyspace lastKnown) {
         Members cluster = group.engineView().members();
         return toWire(lastKnown).toBuilder()
@@ -194,8 +202,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes a keyspace whose group lives on selected members and has lost its majority. Used
-     * when group 1 (the metadata group) is about to delete the keyspace on that group's behalf.
+     * Describes a keyspace whose consensus group has replicas on only some members, and has lost
+     * its majority. That group cannot delete the keyspace, so the cluster's metadata group (group
+     * 1) does. This method is called just before that deletion.
      */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()

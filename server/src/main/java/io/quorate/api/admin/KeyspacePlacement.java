@@ -54,9 +54,10 @@ record KeyspacePlacement(
     }
 
     /**
-     * Makes a new group's revisions start above {@code floor}, and above the revisions of deleted
-     * keyspaces with the same name. If the cluster's version is too old for this feature, a floor
-     * of 0 leaves the route unchanged, and any other floor throws a gRPC error.
+     * Makes a new consensus group's revisions start above {@code floor}, and above the revisions of
+     * deleted keyspaces with the same name. This needs a recent cluster version. In an older
+     * cluster, returns {@code route} unchanged if {@code floor} is 0, and otherwise throws a gRPC
+     * error.
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
@@ -149,8 +150,8 @@ record KeyspacePlacement(
     }
 
     /**
-     * The ring configuration that an alter request asks for; empty if the request changes only the
-     * keyspace's limits.
+     * The settings and replicas that a quorum (leaderless) keyspace will have after this alter
+     * request; empty if the request changes only the keyspace's limits.
      */
     Optional<Ring.Target> targetOf(AlterKeyspaceRequest request, Ring ring) {
         if (!RingRequests.altersRing(request)) return Optional.empty();

@@ -149,8 +149,9 @@ final class TxnPlan {
     }
 
     /**
-     * The one or two reads that answer an etcd range query. The first gives the keys, and the last
-     * the total count. Two are needed if a filter or a limit may leave keys out.
+     * The reads that answer an etcd range query, which asks for keys and for their total count. One
+     * read is normally enough. If a filter or a limit could leave keys out, a second read counts
+     * all keys in the range.
      */
     private static List<TxnRead.Builder> reads(RangeQuery query) {
         if (query.showsNoKeys()) return List.of(query.count());
@@ -226,8 +227,9 @@ final class TxnPlan {
     }
 
     /**
-     * Collects a branch's results. As in etcd, results carry the revision from before the
-     * transaction until an operation changes a key, and the new revision from then on.
+     * Collects the results of a branch's operations. As in etcd, each result carries a revision.
+     * Results before the first change to a key carry the revision from before the transaction. The
+     * result of that change and all later results carry the new revision, {@code made}.
      */
     private void collect(TxnStep.Branch branch, TxnResult result, long made) {
         decisions.put(branch.origin(), result.getSucceeded());

@@ -121,7 +121,10 @@ final class GroupServices {
         calls = new GroupCalls(services, otherLeader, () -> group.serves(local.directory()), stop);
     }
 
-    /** The services for users and roles, which group 1 stores. */
+    /**
+     * The services for users and roles. Only the cluster's metadata group (group 1) has them,
+     * because it stores the accounts.
+     */
     private List<ServerServiceDefinition> userServices(
             ServedGroup first, Supplier<Optional<Channel>> toLeader) {
         var changes = new AccountChanges(node.loop(), context, node.access(), toLeader);

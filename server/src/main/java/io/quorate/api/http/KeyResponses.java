@@ -77,7 +77,10 @@ final class KeyResponses {
         out.text("{\"message\":").string(message).text(",\"detail\":").json(detail).text("}\n");
     }
 
-    /** Writes an error response. Only status 504 means that a write may have been done. */
+    /**
+     * Writes an error response. Status 504 means that a write may have taken effect. Every other
+     * status means that it did not.
+     */
     private static void fail(Status status, boolean isWrite, ResponseWriter out) {
         ErrorDetail detail = detail(status, isWrite);
         var http = HttpResponseStatus.valueOf(httpStatus(status, detail));
@@ -85,10 +88,15 @@ final class KeyResponses {
     }
 
     /**
-     * The HTTP status for an error. It is 504 if the request may have taken effect. Otherwise it
-     * comes from the {@link ApiError} with the same reason and gRPC code. If none matches, it comes
-     * from the gRPC code alone. TOO_LARGE matches by reason only, because quorum (leaderless)
-     * keyspaces send it with another gRPC code.
+     * The HTTP status for an error. The first rule that applies decides:
+     *
+     * <ol>
+     *   <li>504, if the request may have taken effect.
+     *   <li>The status of the {@link ApiError} with the same reason and gRPC code. For TOO_LARGE
+     *       the reason is enough, because quorum (leaderless) keyspaces send it with another gRPC
+     *       code.
+     *   <li>The status that corresponds to the gRPC code.
+     * </ol>
      */
     private static int httpStatus(Status status, ErrorDetail detail) {
         if (detail.getOutcome() != OperationOutcome.NOT_DONE) return 504;

@@ -12,8 +12,9 @@ import io.quorate.v1.PipelineRequest;
 import java.util.Optional;
 
 /**
- * The errors of pipelines, for both consensus groups and quorum keyspaces: which batches are
- * invalid, and how the failure of one operation reaches the client.
+ * The errors of the pipeline RPC, in which a client streams batches of operations. This class
+ * decides which batches are invalid, and how the failure of one operation reaches the client. Both
+ * consensus groups and quorum (leaderless) keyspaces use it.
  */
 public final class PipelineFailures {
 
@@ -35,9 +36,9 @@ public final class PipelineFailures {
     }
 
     /**
-     * Whether this failure of an operation ends the stream. The stream ends if the client could
-     * retry the operation successfully, because later operations must not take effect before that
-     * retry.
+     * Whether this failure of one operation ends the whole stream of batches. It does if a retry of
+     * the operation could succeed. Ending the stream keeps the later operations from taking effect
+     * before that retry.
      */
     static boolean endsStream(Failure failure) {
         return switch (failure) {
@@ -82,8 +83,9 @@ public final class PipelineFailures {
     }
 
     /**
-     * The error that ends a stream: a copy of {@code last} with the outcome NOT_DONE. This tells
-     * the client that the operations without a response did not take effect.
+     * The error that ends a stream of batches: a copy of the error {@code last}, with the outcome
+     * NOT_DONE. This outcome tells the client that any operation that got no response did not take
+     * effect.
      */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
         return GrpcErrors.withDetail(

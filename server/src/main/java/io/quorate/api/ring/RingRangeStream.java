@@ -23,9 +23,10 @@ import java.util.Optional;
 final class RingRangeStream {
 
     /**
-     * How many keys the first read asks for in a range with a delimiter. Later reads ask for at
-     * least as many. Such a range returns all keys with a common prefix as one result, a folder.
-     * The number is small because fetching many keys of the same folder would be wasted work.
+     * How many keys the first read asks for, if the range has a delimiter. Later reads ask for at
+     * least as many. Such a range returns all keys that share a prefix up to the delimiter as one
+     * result (a "folder"). The number is small because fetching many keys with the same prefix
+     * would be wasted work.
      */
     private static final int KEYS_AFTER_FOLDER = 4;
 
@@ -42,14 +43,16 @@ final class RingRangeStream {
     private Bytes from;
 
     /**
-     * For a range with a delimiter: the lowest key or folder name that may still be returned. Lower
-     * names were already returned, or precede the range.
+     * The lowest result that can still be returned, if the range has a delimiter. A result is a
+     * key, or a prefix that stands for all keys that begin with it. Lower results were already
+     * returned, or sort before the range.
      */
     private Bytes unlisted;
 
     /**
-     * For a range with a delimiter: how many keys the next read asks for. Normally twice the number
-     * of keys and folders that the previous read yielded.
+     * How many keys the next read asks for, if the range has a delimiter. Normally twice the number
+     * of results that the previous read yielded. All keys that share a prefix up to the delimiter
+     * count as one result.
      */
     private int keysAhead = KEYS_AFTER_FOLDER;
 
@@ -124,7 +127,10 @@ final class RingRangeStream {
         replies.submit(page, RingReply.Found.class, call, done, this::sendPage);
     }
 
-    /** Sends a page. If no response memory is free, drops it and reads it again later. */
+    /**
+     * Sends a page of keys. If the node's memory for unread responses is full, drops the page and
+     * reads it again once memory is free.
+     */
     private void sendPage(RingReply.Found found) {
         lastPageBytes = bytes(found);
         window.onPage(lastPageBytes);
@@ -176,9 +182,12 @@ final class RingRangeStream {
     }
 
     /**
-     * The key at which the next read starts; empty if the range is finished. Skips the rest of a
-     * folder (common key prefix) only if that folder was already returned. A page of tombstones may
-     * end inside a folder that was not returned yet, and that folder must still be read.
+     * The key at which the next read starts; empty if the range is finished.
+     *
+     * <p>A range with a delimiter returns all keys that share a prefix as one result. Once that
+     * result has been returned, the next read skips the other keys with the prefix. But if a page
+     * held only tombstones for a prefix, no result has been returned for it, so its other keys must
+     * still be read.
      */
     private Optional<Bytes> resumeAt(Bytes next) {
         if (folders.isOff()) return Optional.of(next);

@@ -50,7 +50,10 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
          */
         record Refused(String why) implements Verdict {}
 
-        /** The token names a key that the provider may have added since the last fetch. */
+        /**
+         * None of the signing keys fetched from the identity provider fits the token. The provider
+         * may have added the token's key since the last fetch.
+         */
         record UnknownKey() implements Verdict {}
     }
 

@@ -23,7 +23,10 @@ final class RawBytesDecoder extends CharsetDecoder {
 
     private static final int CARRIER = 0xDC00;
 
-    /** Matches a lone surrogate, which stands for a raw byte. Valid pairs do not match. */
+    /**
+     * Matches a lone surrogate char, which this decoder produces for a byte that is not valid
+     * UTF-8. Valid surrogate pairs do not match.
+     */
     private static final Pattern CARRIED = Pattern.compile("[\\x{DC80}-\\x{DCFF}]");
 
     private final CharsetDecoder strict = UTF_8.newDecoder();

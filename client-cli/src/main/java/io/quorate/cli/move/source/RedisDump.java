@@ -10,8 +10,13 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Reads the JSON of redis-cli: objects of keys and values, as HGETALL gives, and lists of rows
- * {@code [key, value]} or {@code [key, value, PTTL]}, as a script gives.
+ * Reads keys and values from the JSON output of redis-cli. Two forms are accepted:
+ *
+ * <ul>
+ *   <li>An object that maps keys to values, as HGETALL returns.
+ *   <li>A list of rows {@code [key, value]} or {@code [key, value, PTTL]}, as a script can return.
+ *       PTTL is the key's remaining time to live in milliseconds.
+ * </ul>
  */
 record RedisDump(JsonParser json, Entry.Sink sink) {
 
