@@ -19,8 +19,8 @@ import java.util.List;
 final class RoutingHeaders {
 
     /**
-     * The keyspace list of a request that names no keyspace. The empty name means the default
-     * keyspace, which is in group 1.
+     * The list of keyspace names for a request that names no keyspace. The empty name stands for
+     * the default keyspace, which is always in consensus group 1.
      */
     private static final List<String> ONLY_DEFAULT = List.of("");
 

@@ -84,7 +84,10 @@ public final class Tokens {
     private final AttemptLimiter throttle;
     private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
 
-    /** The calls that wait for each token to be verified. Thousands may share one token. */
+    /**
+     * For each token that is being verified, the calls that wait for the result. Thousands of calls
+     * can carry the same token.
+     */
     private final Map<String, List<Waiter>> verifying = new HashMap<>();
 
     /** The key pair that signs tokens. The worker thread generates it for the first token. */
@@ -131,8 +134,9 @@ public final class Tokens {
     }
 
     /**
-     * The bytes to sign. For a token with sliding expiry they include its prefix, so that nobody
-     * can turn a token with fixed expiry into a sliding one by changing the prefix.
+     * The bytes that a token's signature covers. For a token with sliding expiry, these bytes
+     * include the prefix that marks the token as sliding. So nobody can turn a token with fixed
+     * expiry into a sliding token by changing the prefix.
      */
     private static byte[] signed(RowWriter content, Credential.Token claims) {
         if (claims.expiry() == Expiry.FIXED) return content.done().toArray();
@@ -182,7 +186,10 @@ public final class Tokens {
                 || publicKey().equals(Optional.of(token.publicKey()));
     }
 
-    /** Verifies the signature of a token whose key is known. */
+    /**
+     * Verifies a token's signature. The caller must first check with {@link #hasKnownKey} that the
+     * token's public key belongs to a member.
+     */
     void verify(
             Signed token,
             String address,
@@ -222,7 +229,10 @@ public final class Tokens {
         }
     }
 
-    /** Whether a token has expired. If it is valid and has a sliding expiry, this extends it. */
+    /**
+     * Whether a token has expired. As a side effect, extends the lifetime of an unexpired token
+     * that has a sliding expiry.
+     */
     boolean hasExpired(Credential.Token token) {
         long now = clock.millis();
         if (token.renewedUntilMillis().isEmpty()) return now >= token.expiresMillis();

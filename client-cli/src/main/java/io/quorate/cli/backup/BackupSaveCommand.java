@@ -196,14 +196,16 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * Throws if a restore or failover began a new history (timeline) during the backup.
+     * Throws if a restore or failover put the cluster on a new timeline (a "history") during the
+     * backup.
      *
-     * <p>A backup is accepted if its revision is above the revision at which the current history
-     * began. But a valid backup can also be exactly at that revision, because the loss of a
-     * consensus group begins a history without raising the revision. So a backup is also accepted
-     * if the cluster's list of histories has not changed during the backup.
+     * <p>The backup is from the current timeline if its revision is above the revision at which
+     * that timeline began. The backup is also accepted if the cluster's list of timelines did not
+     * change meanwhile. This second rule is needed because the loss of a consensus group begins a
+     * timeline without raising the revision, so a valid backup can be exactly at the timeline's
+     * starting revision.
      *
-     * @param before the cluster's list of histories, read before the backup began
+     * @param before the cluster's list of timelines, read before the backup began
      */
     private static void requireInCurrentHistory(
             long revision, List<Lineage.History> before, Lineage cluster) throws BackupError {

@@ -24,8 +24,9 @@ final class LostData {
         List<Finding> findings = new ArrayList<>();
         SortedMap<String, List<GroupState>> byKeyspace = new TreeMap<>();
         for (GroupState group : cluster.groups(group -> !group.isFirst() && group.hasNoCopy())) {
-            // Report the group as lost only if all members that should hold it are up. Otherwise
-            // the advice is first to start the absent member, or to replace it if it is lost.
+            // Report the group as lost only if all members that should hold a replica of it are up.
+            // If such a member is down, the doctor instead advises starting that member, or
+            // replacing it if it is gone for good.
             boolean isFinal =
                     group.holders().stream()
                             .allMatch(id ->
@@ -155,9 +156,9 @@ final class LostData {
     }
 
     /**
-     * The keyspaces in which losing the groups {@code lost} may leave cross-group transactions
-     * partly applied. These are the keyspaces of the lost groups, and of every surviving group that
-     * shared a transaction with a lost group. Empty if there is no such surviving group.
+     * The keyspaces in which a transaction across groups could be left partly applied if the given
+     * groups are lost. Empty if no surviving group shared a transaction with a lost group.
+     * Otherwise returns the keyspaces of those surviving groups and of all lost groups.
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
@@ -188,12 +189,13 @@ final class LostData {
     }
 
     /**
-     * The step that recovers a leaderless (quorum) keyspace.
+     * The step that puts a leaderless (quorum) keyspace back into service after data loss.
      *
-     * <p>The keyspace may be waiting for a departing replica to hand over its keys. If a cluster
-     * recovery has excluded that replica's node, the keys never arrive, and the keyspace waits for
-     * as long as the node runs. So the step exports the keys from that node (if possible), stops
-     * the node, recovers the keyspace, and imports the exported keys.
+     * <p>The keyspace can be stuck waiting for a departing replica to hand over its keys. If
+     * disaster recovery has excluded that replica's node from the cluster, the keys never arrive,
+     * and the keyspace waits for as long as the node runs. In that case the step exports the keys
+     * from the node (if possible), stops the node, recovers the keyspace, and imports the exported
+     * keys.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -27,8 +27,8 @@ final class JoinCommandLine {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The site name of a node started without {@code --site}. Even a cluster that uses no sites
-     * reports this name after a recovery with {@code --sole-survivor}.
+     * The site (data center) of a node started without {@code --site}. After disaster recovery with
+     * {@code kvd --sole-survivor}, even a cluster that uses no sites reports a site of this name.
      */
     private static final String DEFAULT_SITE = "default";
 
@@ -53,10 +53,10 @@ final class JoinCommandLine {
     }
 
     /**
-     * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites.
-     * Without the flag, the node would form a one-node site. That is dangerous: a cluster run with
-     * {@code --standby-timeout} needs answers from a majority of every site, so the failure of that
-     * one node would stop the cluster.
+     * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites. In
+     * a cluster that uses sites, a node started without the flag would form a site of its own. That
+     * is dangerous: a cluster run with {@code --standby-timeout} needs answers from a majority of
+     * every site, so the failure of that one node would stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";

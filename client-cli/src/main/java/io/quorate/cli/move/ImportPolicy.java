@@ -39,7 +39,10 @@ record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
         return keyspace.ring().filter(ring -> ring.conflict() == rule).isPresent();
     }
 
-    /** Whether an entry is imported, or why not. One refused value refuses the whole entry. */
+    /**
+     * Whether an entry is imported, or why not. If the entry has several concurrent values and any
+     * of them is refused, the whole entry is refused.
+     */
     KeyOutcome of(Entry entry) {
         if (entry.siblings().isEmpty()) return ofValue(entry);
         if (keyspace.ring().filter(RingWrites::takesSeveralValues).isEmpty())

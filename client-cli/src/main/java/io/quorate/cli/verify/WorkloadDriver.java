@@ -53,7 +53,7 @@ public abstract class WorkloadDriver<R> {
      */
     public abstract R run();
 
-    /** How many operations the history has so far. May be called from any thread. */
+    /** How many operations the run has recorded so far. May be called from any thread. */
     public abstract long soFar();
 
     /** Ends the run early, once the operations in flight have ended. Any thread may call it. */
@@ -71,7 +71,7 @@ public abstract class WorkloadDriver<R> {
         return leftBehind;
     }
 
-    /** Whether the history has reached its limit of operations. The clients then stop. */
+    /** Whether the run has recorded its maximum number of operations. The clients then stop. */
     boolean isFull() {
         return soFar() >= settings.operationsMax();
     }

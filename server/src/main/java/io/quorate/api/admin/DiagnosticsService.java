@@ -105,8 +105,9 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
     }
 
     /**
-     * Whether this node's replica of a group has been moved to another node. This node deletes the
-     * old replica once the end of the move is committed, so a recovery of the group cannot use it.
+     * Whether this node's replica of a group has been moved to another node. This node deletes its
+     * old replica once the move is committed as finished, so disaster recovery cannot use that
+     * replica to restore the group.
      */
     private static boolean hasMovedAway(ServedGroup group, Directory directory) {
         return directory

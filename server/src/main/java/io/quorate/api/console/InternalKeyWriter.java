@@ -86,7 +86,7 @@ public record InternalKeyWriter(InternalClient client) {
                 () -> client.callIn(context.getKeyspace(), KvGrpc.getPutMethod(), put, done), 1);
     }
 
-    /** Removes a key. The future fails only if a credential or a right is missing. */
+    /** Removes a key. The future fails only if a credential or a permission is missing. */
     public CompletionStage<Outcome> delete(String keyspace, Bytes key) {
         var delete =
                 DeleteRequest.newBuilder()

@@ -33,16 +33,16 @@ final class EtcdRanges {
     private static final int KEY_OVERHEAD_BYTES = 40;
 
     /**
-     * To save heap, a large range response stores its key-value pairs in serialized form if their
-     * average size is below this value. Serializing larger pairs would save hardly any heap.
+     * If the key-value pairs in a page of a multi-page read average fewer bytes than this, they are
+     * kept in serialized form to save heap. Serializing larger pairs would save hardly any heap.
      */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 
     private final ListTurns turns = new ListTurns();
 
     CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, RangeQuery query) {
-        // Catch up with the leader first: as in etcd, the response header carries the newest
-        // revision, even for a read at a past revision.
+        // As in etcd, the response header carries the newest revision, even for a read at a past
+        // revision. So a linearizable read of the past must first catch up with the leader.
         CompletableFuture<Void> current =
                 query.isOfPast() && !query.request().getSerializable()
                         ? call.waits().caughtUp()
@@ -57,7 +57,11 @@ final class EtcdRanges {
                 });
     }
 
-    /** Reads a range, and retries if a compaction came between reading and counting the keys. */
+    /**
+     * Reads a range. Counting the keys can take a second request at the same revision. If a
+     * compaction removes that revision in between, starts over, unless the client asked for a past
+     * revision.
+     */
     private CompletableFuture<Etcd.RangeResponse.Builder> readUncompacted(
             EtcdCall call, RangeQuery query, long startNanos) {
         return read(call, query)
@@ -83,9 +87,9 @@ final class EtcdRanges {
     }
 
     /**
-     * Completes {@code room} once there is memory for the response. The memory can come from the
-     * node's budget for unread responses, or from the keyspace's share of that budget. This method
-     * is static, so that the queued callback does not keep the pages of an ended call in memory.
+     * Completes the future {@code room} once the response fits into the node's memory for unread
+     * responses, or into the keyspace's share of that memory. This method is static so that its
+     * waiting callback holds no reference to the pages, which can then be freed if the call ends.
      */
     private static void completeWithRoom(
             ResponseBudget node, ResponseBudget share, long bytes, CompletableFuture<Void> room) {
@@ -113,7 +117,7 @@ final class EtcdRanges {
                 });
     }
 
-    /** The pages of one range. */
+    /** Collects the pages of one range read into a single response. */
     private final class Pages {
 
         private final EtcdCall call;
@@ -130,14 +134,14 @@ final class EtcdRanges {
         private Optional<ListTurns.Turn> turn = Optional.empty();
 
         /**
-         * This read's latest wait: for earlier multi-page reads to finish, or for response memory.
-         * The future fails if the call ends.
+         * What this read is waiting for, or last waited for: the end of earlier multi-page reads,
+         * or free memory for the response. The future fails if the call ends.
          */
         private CompletableFuture<Void> awaited = completedFuture(null);
 
         /**
-         * Whether this read had to queue behind another multi-page read. It then discards its first
-         * page, and starts over once the queue lets it run.
+         * Whether this read had to queue behind another multi-page read. A queued read discards the
+         * page it has already fetched, and starts over when its turn comes.
          */
         private boolean isQueued;
 
@@ -160,9 +164,9 @@ final class EtcdRanges {
         private boolean takeTurn() {
             turn = Optional.of(turns.add(call.node().keyspace().id(), call.meter().responses()));
             call.onEnd(() -> awaited.completeExceptionally(Status.CANCELLED.asRuntimeException()));
-            // Multi-page reads run one at a time. Exempt the running read from its keyspace's
-            // memory budget for responses. If the read waited for that budget, it would block the
-            // multi-page reads of all other keyspaces.
+            // While this read has its turn, exempt it from its keyspace's memory limit for
+            // responses. Multi-page reads run one at a time, so if this read paused at that limit,
+            // it would block the multi-page reads of all other keyspaces.
             awaited = turn.get().begun.thenRun(() -> call.meter().setAdmitted(true));
             isQueued = !awaited.isDone();
             return !isQueued;
@@ -180,8 +184,8 @@ final class EtcdRanges {
         }
 
         /**
-         * Lets the next multi-page read start. Does so in a later event loop task, by which time
-         * this response counts against the memory limit.
+         * Lets the next multi-page read start. This is deferred to a later event loop task, so that
+         * this read's response already counts against the memory limit when the next read starts.
          */
         void endTurn() {
             if (turn.isEmpty()) return;
@@ -194,8 +198,10 @@ final class EtcdRanges {
         }
 
         /**
-         * Builds the response. Keys that are already serialized are added as an unknown protobuf
-         * field with the field number of {@code kvs}. On the wire, they follow {@code kvs} itself.
+         * Builds the response. Key-value pairs that are already serialized are attached as an
+         * unknown protobuf field with the same field number as {@code kvs}. The client therefore
+         * decodes them as further elements of {@code kvs}, after the pairs that were added as
+         * objects.
          */
         Etcd.RangeResponse.Builder response() {
             if (!hasEncoded) return response;
@@ -240,9 +246,10 @@ final class EtcdRanges {
         }
 
         /**
-         * Adds a page, and returns whether to read on. An oversized range is cut short if the
-         * request has a limit. Without a limit the request fails, because Kubernetes would ignore
-         * the {@code more} flag and take the partial result as complete.
+         * Adds a page, and returns whether to read the next page. If the range is too large for
+         * memory and the request has a limit, the result is cut short. If such a request has no
+         * limit, it fails instead, because Kubernetes would ignore the {@code more} flag and take
+         * the partial result as complete.
          */
         private boolean add(RangeResponse page) {
             boolean isComplete = page.getLast();

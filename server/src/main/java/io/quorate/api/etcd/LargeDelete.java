@@ -66,8 +66,9 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // The next delete stops just before the last key read, so it needs at least two keys to
-        // make progress. A page may hold only one key, so keep reading pages until there are two.
+        // The last key read becomes the exclusive end of the next delete, so at least two keys must
+        // be read for that delete to remove anything. A page can hold as little as one key, so keep
+        // reading pages until there are two keys.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)
@@ -80,8 +81,8 @@ final class LargeDelete {
     }
 
     /**
-     * The exclusive end of the next sub-range to delete. This is the end of the whole range if all
-     * remaining keys fit in one delete, and otherwise the last key that was read.
+     * The exclusive end of the next sub-range to delete. If all remaining keys fit in one delete,
+     * returns the end of the whole range. Otherwise returns the last key in {@code pages}.
      */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();
@@ -106,9 +107,9 @@ final class LargeDelete {
     }
 
     /**
-     * Retries with half as many keys if a part was too large, and otherwise fails the delete. If
-     * earlier parts are already deleted, it reports a timeout, which tells the client that the
-     * outcome is unknown.
+     * Handles a failure while deleting one part of the range. If the part was too large, retries
+     * with half as many keys. Otherwise the whole delete fails. If earlier parts are already
+     * deleted, the client gets a timeout error, which means that the outcome is unknown.
      */
     private Void failed(Throwable why) {
         if (EtcdErrors.has(why, ErrorReason.TOO_LARGE) && partKeys > 1) {

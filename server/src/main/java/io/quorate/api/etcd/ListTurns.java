@@ -76,7 +76,10 @@ final class ListTurns {
 
     private Optional<Turn> running = Optional.empty();
 
-    /** Queues a range read. If it may run at once, the result's {@code begun} is already done. */
+    /**
+     * Queues a range read. If the read can run at once, the returned turn's future {@code begun} is
+     * already complete.
+     */
     Turn add(int keyspace, ResponseBudget share) {
         var turn = new Turn(keyspaces.computeIfAbsent(keyspace, id -> new Keyspace(id, share)));
         turn.keyspace.turns.add(turn);

@@ -31,7 +31,11 @@ public record GroupContext(
         ResponseHeaders headers,
         GrpcErrors failures) {
 
-    /** {@code pool} runs long reads on snapshots of the store, and must not be the event loop. */
+    /**
+     * Creates the context of one consensus group.
+     *
+     * @param pool runs long reads on snapshots of the store; must not be the event loop
+     */
     public static GroupContext of(
             ReplicaMailbox mailbox,
             KeyspaceResolver names,

@@ -74,7 +74,10 @@ public final class HttpGateway {
     /** The event that tells a connection to close once its current request is answered. */
     record Stopping() {}
 
-    /** The event that tells a connection to answer its current request with an error. */
+    /**
+     * The event that tells a connection to answer its current request with an error, because the
+     * server is stopping and will wait no longer.
+     */
     record Stopped() {}
 
     final LocalClient client;

@@ -60,8 +60,9 @@ final class MultiTxnParts {
     }
 
     /**
-     * The compares and operations of one transaction part that run in one group. That is the whole
-     * part, unless its keyspace is partitioned.
+     * The compares and operations that run in one consensus group, out of one part of the request.
+     * (The request has one part per keyspace.) A piece is the whole part, unless the keyspace is
+     * partitioned.
      *
      * @param position the part's index in the request
      * @param compares for each compare of {@code txn}, its index in the original part
@@ -78,12 +79,17 @@ final class MultiTxnParts {
     private final MultiTxnRequest request;
 
     /**
-     * The transaction's compares and operations, split into one piece per request part and group.
-     * Sorted by group, and within a group in request order.
+     * The transaction's compares and operations. Each part of the request (one keyspace) yields one
+     * piece for each consensus group that the part uses. Sorted by group, and within a group in
+     * request order.
      */
     private final List<Piece> pieces = new ArrayList<>();
 
-    /** {@code places} has one entry for each part of the request, in request order. */
+    /**
+     * Splits the request by consensus group.
+     *
+     * @param places where each part's keyspace is stored, in the order of the request's parts
+     */
     MultiTxnParts(MultiTxnRequest request, List<Place> places) {
         this.request = request;
         for (int i = 0; i < places.size(); i++) split(i, places.get(i));
@@ -125,8 +131,8 @@ final class MultiTxnParts {
     }
 
     /**
-     * The name of the first keyspace in the request that has keys in the coordinating group. The
-     * coordinating group is the lowest-numbered group that the transaction uses.
+     * The name of the first keyspace in the request that has keys in the transaction's coordinator.
+     * The coordinator is the lowest-numbered consensus group that the transaction uses.
      */
     String firstKeyspace() {
         return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));
@@ -157,8 +163,8 @@ final class MultiTxnParts {
     }
 
     /**
-     * Whether an outcome can belong to this request: its type, its number of groups and its results
-     * must all match.
+     * Whether an outcome has the shape that this request would produce: the right type, the right
+     * number of groups, and results that fit the request's operations.
      */
     boolean matches(Outcome outcome) {
         return switch (outcome) {

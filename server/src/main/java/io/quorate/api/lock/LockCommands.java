@@ -25,7 +25,8 @@ import java.util.OptionalLong;
 final class LockCommands {
 
     /**
-     * Whether {@link #enqueue} rewrites a queue entry that already exists with the requested value.
+     * What {@link #enqueue} does if the queue entry already exists and already has the requested
+     * value: keep the entry as it is, or write it again.
      */
     enum Existing {
         KEPT,
@@ -35,8 +36,9 @@ final class LockCommands {
     private LockCommands() {}
 
     /**
-     * The command that adds a lease's entry to a lock's queue, or finds the existing one. If {@code
-     * value} is absent, a new entry gets an empty value, and an existing entry keeps its value.
+     * The command that queues a lease's holder for a lock, or finds the holder's entry if it is
+     * already in the queue. If {@code value} is absent, a new entry gets an empty value, and an
+     * existing entry keeps its value.
      */
     static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value, Existing existing) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
@@ -54,8 +56,9 @@ final class LockCommands {
     }
 
     /**
-     * The queue entry that {@link #enqueue} added or found. Empty if the key exists but is no queue
-     * entry, because it is not attached to the lease in its name.
+     * The entry in the lock's queue that {@link #enqueue} added or found. An entry is a key that is
+     * attached to the lease whose id is in the key's name. Empty if the key exists but is not
+     * attached to that lease.
      */
     static Optional<Version> enqueued(Outcome outcome) {
         if (txn(outcome).results().getLast() instanceof Outcome.Read read) {
@@ -80,8 +83,8 @@ final class LockCommands {
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
         // A key without a lease id in its name is not a queue entry, and must not be deleted. For
-        // such a key, use a compare that makes the transaction fail: create revision 0. The
-        // transaction also requires the fencing token's create revision, which is never 0.
+        // such a key, make the transaction fail with two compares that cannot both hold: the key's
+        // create revision must equal both 0 and the fencing token's revision, which is never 0.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
         if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
@@ -117,9 +120,10 @@ final class LockCommands {
     }
 
     /**
-     * Checks the outcome of a proclaim, which changes an election leader's value. If the leader's
-     * key is no longer attached to its lease, the key has left the election. The proclaim then
-     * fails with a "stale fencing token" error, as if the key had been deleted.
+     * Turns a failed proclaim (a change of an election leader's value) into a "stale fencing token"
+     * error, and returns any other outcome unchanged. The proclaim's transaction fails if the
+     * leader's key is no longer attached to its lease. Such a key has left the election, so the
+     * client gets the same error as if the key had been deleted.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

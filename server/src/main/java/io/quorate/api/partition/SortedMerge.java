@@ -23,9 +23,10 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Merges a range read that is sorted other than by ascending key. It reads the partitions one at a
- * time, and keeps only the top keys up to the request's limit. The kept keys are subject to the
- * same size limit as any sorted range, {@link Limits#SORTED_BYTES_MAX}.
+ * Serves a range read across partitions when the requested order is not ascending by key. Reads the
+ * partitions one at a time, and keeps only the keys that sort first, up to the request's limit. The
+ * kept keys are subject to the same size limit as any sorted range,
+ * {@link Limits#SORTED_BYTES_MAX}.
  */
 final class SortedMerge {
 
@@ -100,8 +101,9 @@ final class SortedMerge {
     }
 
     /**
-     * Sends all pages at once. That is safe for memory, because the pages count toward the node's
-     * limit on unsent responses until the client has read them.
+     * Sends the merged result as pages, without waiting for the client between pages. Memory use
+     * stays bounded, because each page counts toward the node's memory limit for responses until
+     * the client has read that page.
      */
     private void send() {
         boolean hasValues = parts.whole.getContent() != RangeContent.RANGE_CONTENT_KEYS;

@@ -27,10 +27,11 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * A pipeline call to a quorum keyspace. The call carries exactly one batch, whose operations are
- * served independently, in any order. A second batch is not allowed, because it would have to wait
- * for the first. Its writes could then time out while waiting, and still take effect afterwards.
- * Runs on the event loop.
+ * Serves the streaming {@code Pipeline} RPC, which carries batches of operations, for a quorum
+ * (leaderless) keyspace. Here a stream carries exactly one batch, whose operations are served
+ * independently, in any order. A second batch is not allowed, because it would have to wait for the
+ * first. The second batch's writes could time out during that wait, and still take effect
+ * afterwards. Runs on the event loop.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 
@@ -46,7 +47,10 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
     private int unanswered;
     private long resultBytes;
 
-    /** Sets up the stream, and requests its one batch from the client. */
+    /**
+     * Sets up the stream, and asks gRPC for the client's first message: the only batch of
+     * operations that this stream accepts.
+     */
     RingPipeline(RingKvService service, ServerCallStreamObserver<PipelineResponse> call) {
         this.service = service;
         this.call = call;
@@ -73,8 +77,9 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // Check isBegun here, although refuse() checks it too. That avoids building an exception,
-        // with its costly stack trace, for every stream.
+        // refuse() ignores the error if isBegun is set. Checking isBegun here as well avoids
+        // building an unused exception, with its costly stack trace, at the end of every normal
+        // stream.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
@@ -85,8 +90,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Starts the batch's operations. The batch counts toward the memory budget until all of them
-     * have finished, even if the client has disconnected.
+     * Starts the batch's operations. The batch counts toward the node's memory limit for requests
+     * until all its operations have finished, even if the client has disconnected.
      */
     private void begin(PipelineRequest batch) {
         isBegun = true;

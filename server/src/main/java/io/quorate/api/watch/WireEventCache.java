@@ -33,7 +33,10 @@ public final class WireEventCache {
     private final int bytesMax;
     private long bytes;
 
-    /** {@code bytesMax} is the cache's heap limit; a single event may exceed it. */
+    /**
+     * Creates a cache that uses at most {@code bytesMax} bytes of heap. An event that is larger
+     * than this limit is still cached, as the only entry.
+     */
     public WireEventCache(int bytesMax) {
         this.bytesMax = bytesMax;
     }

@@ -59,7 +59,10 @@ public record ProviderKeys(Map<String, JWK> byThumbprint, List<String> ignored) 
         }
     }
 
-    /** Ignores the keys that are not understood, as RFC 7517, section 5, demands. */
+    /**
+     * Parses the provider's JSON Web Key Set. Skips keys of an unsupported or invalid form,
+     * following RFC 7517, section 5.
+     */
     private static ProviderKeys parse(List<?> set) {
         Map<String, JWK> keys = new HashMap<>();
         List<String> ignored = new ArrayList<>();
