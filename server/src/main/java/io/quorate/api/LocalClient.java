@@ -47,7 +47,7 @@ public final class LocalClient {
         this.methods = Router.byName(services);
     }
 
-    /** The loop on which calls must start. Any thread may ask. */
+    /** The event loop on which calls must be started. Any thread may call this method. */
     public EventLoop loop() {
         return loop;
     }

@@ -43,10 +43,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Adds the environment's password file to this login, which comes from kvctl's contexts file.
-     * That happens only if this login has a user but no password file, and the environment does not
-     * name a different user. Any other secret in the environment is assumed to be for another
-     * cluster, and is ignored.
+     * Completes a login from kvctl's contexts file with the password file that the environment
+     * names. The password file is added only if this login has a user but no password file, and the
+     * environment does not name a different user. Any other secret in the environment is assumed to
+     * be for another cluster, and is ignored.
      *
      * @param variables the login from the environment variables
      */

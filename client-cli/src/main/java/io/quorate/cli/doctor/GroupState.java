@@ -100,7 +100,10 @@ final class GroupState {
                 .filter(set -> !set.isEmpty());
     }
 
-    /** The nodes that should have a replica, or that still vote. */
+    /**
+     * The ids of the nodes that should have a replica of this group, plus any other nodes that are
+     * still voters in the group.
+     */
     List<String> holders() {
         List<String> planned =
                 isPlaced() ? location.getReplicasList() : Node.ids(cluster.where(Node::isMember));
@@ -177,15 +180,18 @@ final class GroupState {
                 .filter(node -> cluster.takesPart(node) && !node.facts().getFrozen())
                 .isEmpty()) return false;
         GroupReplicaFacts replica = replicas.get(id);
-        // A member with no replica yet can vote, because it is about to open the new group. A
-        // replica whose store failed to open can vote too, if an intact voter can send it a
-        // snapshot.
+        // A member that has no replica yet counts as able to vote, because it is about to create
+        // its replica of the new group. A replica whose store failed to open counts too, if a voter
+        // with intact data can repair it with a snapshot.
         return replica == null
                 || (replica.getGroup().getRole() != Role.MENDING
                         && (!replica.getUnopened() || hasIntactVoter()));
     }
 
-    /** Whether too few voters are left to elect a leader, or to go on under the present one. */
+    /**
+     * Whether too few voters are left both to elect a leader and to commit writes under the current
+     * leader, if there is one.
+     */
     boolean lacksMajority() {
         boolean goesOn =
                 leader().isPresent()
@@ -258,7 +264,10 @@ final class GroupState {
                 .isEmpty();
     }
 
-    /** Whether a replica lags behind the leader by more than the writes that are in flight. */
+    /**
+     * Whether a replica lags behind the leader by more than in-flight writes can explain. Also true
+     * if the replica knows no leader, or does not know yet that it belongs to the group.
+     */
     boolean isBehind(GroupReplicaFacts replica) {
         Group own = replica.getGroup();
         long revision =
@@ -272,9 +281,9 @@ final class GroupState {
     }
 
     /**
-     * Whether the replicas have diverged with no majority agreeing. Only the member that has
-     * applied the most entries is believed: a lagging or removed replica may not know that the
-     * divergence was resolved.
+     * Whether the replicas' data has diverged, and no majority of the replicas has the same data.
+     * Uses only the report of the member that has applied the most entries, because a lagging or
+     * removed replica may not know that the divergence was resolved.
      */
     boolean isDivided() {
         return where(replica -> !replica.getCorrupt()).stream()

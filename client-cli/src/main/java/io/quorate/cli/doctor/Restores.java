@@ -36,8 +36,8 @@ final class Restores {
         long own = cluster.status.getHeader().getClusterId();
         // If the cluster's timeline ids are unknown, as with 'kvd --inspect' reports, match the
         // backup by cluster id. That is weak evidence, because a wiped and recreated cluster has
-        // the same id. So also reject a backup that has timeline ids if this cluster's version is
-        // too old to create such ids.
+        // the same cluster id. So add a second check: a cluster whose version is too old to create
+        // timeline ids cannot be the source of a backup that has them.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -85,7 +85,8 @@ final class Restores {
 
     /**
      * How many revisions the chosen backup is ahead of a replica; negative if the replica may be
-     * ahead. Each unapplied log entry counts as one revision of the replica.
+     * ahead. Assumes that each log entry that the replica has not applied yet will raise the
+     * replica's revision by one.
      */
     static long changesBeyond(ClusterView cluster, GroupReplicaFacts replica) {
         Group own = replica.getGroup();
@@ -98,9 +99,9 @@ final class Restores {
     }
 
     /**
-     * Whether restoring the chosen backup keeps more data than a recovery from the surviving
-     * replicas. True if no replica is ahead of the backup, and in at least one group the backup is
-     * ahead of every replica.
+     * Whether restoring the chosen backup keeps more data than a disaster recovery from the
+     * surviving replicas. True if no replica is ahead of the backup, and in at least one group the
+     * backup is ahead of every replica.
      */
     static boolean keepsMost(ClusterView cluster) {
         List<Node> holders = cluster.where(node -> node.facts().getGroupsCount() > 0);
@@ -115,8 +116,8 @@ final class Restores {
                         .values()
                         .stream()
                         .collect(Collectors.summarizingLong(Long::longValue));
-        // The backup cannot be shown to be ahead if a node holds a leaderless (quorum) keyspace,
-        // because such a keyspace has no revision to compare.
+        // If any node holds a leaderless (quorum) keyspace, the result is false. Such a keyspace
+        // has no revision, so there is no way to show that the backup is newer than its replicas.
         return leads.getMin() >= 0
                 && leads.getMax() > 0
                 && holders.stream().allMatch(node -> node.facts().getRingsCount() == 0);
@@ -145,7 +146,8 @@ final class Restores {
                                                 + "', and choose with --name.");
         List<Loss> losses = new ArrayList<>();
         cluster.groups.forEach(group -> losses.addAll(lossesOf(group, backup)));
-        // Only the leader of group 1 is sure to know all keyspaces.
+        // Without a leader in the metadata group (group 1), the doctor's list of keyspaces may be
+        // incomplete. In that case, report the loss for every keyspace.
         if (!cluster.hasLog()) losses.replaceAll(Restores::ofEveryKeyspace);
         else if (cluster.first().leader().isEmpty()) losses.add(Loss.IN_EVERY_KEYSPACE);
         cluster.rings.forEach(ring ->
@@ -321,8 +323,9 @@ final class Restores {
         if (group.replicas().isEmpty()) {
             Collections.addAll(actions, delete, new Action.MustFinish());
         } else {
-            // A damaged group cannot be deleted until 'keyspace recover' has recreated it empty. It
-            // then accepts writes that the delete would lose, so stop the clients first.
+            // A damaged group cannot be deleted until 'keyspace recover' has recreated it empty.
+            // The recreated group accepts writes, and the delete would lose those writes. So stop
+            // the clients first.
             var stopClients = new Action.StopClients(List.of(name));
             Collections.addAll(actions, stopClients, recover, new Action.MustFinish(), delete);
         }
@@ -344,9 +347,10 @@ final class Restores {
 
     /**
      * The keyspaces in which restoring {@code groups} may leave cross-group transactions partly
-     * applied. This normally follows from the record of which groups shared transactions. Any
-     * restore, recovery or standby promotion of the cluster erases that record, and raises the
-     * epoch above 0. In that case, returns the keyspaces of all consensus groups.
+     * applied. Normally the result is based on the cluster's record of which groups have shared a
+     * transaction. A restore, disaster recovery or standby promotion of the cluster erases that
+     * record. After such an event (the epoch is then above 0), the result is the keyspaces of all
+     * consensus groups.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

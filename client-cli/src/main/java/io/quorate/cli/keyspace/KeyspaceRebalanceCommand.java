@@ -81,9 +81,10 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     }
 
     /**
-     * Maps each member that may hold replicas to its zone. Learners in the primary site are
-     * included, and draining members are not. Empty if the cluster does not use replica placement
-     * ({@code kvctl placement}) for quorum keyspaces.
+     * Maps each member that is eligible to hold replicas to its zone. A member is eligible if it is
+     * in a site that has voters, is not being drained, and is up or already holds a replica.
+     * Learners can be eligible too. Empty if the cluster does not use replica placement ({@code
+     * kvctl placement}) for quorum keyspaces.
      */
     private static Optional<Map<String, String>> zonesWithPlacement(KvClient client) {
         Placement.Status status;

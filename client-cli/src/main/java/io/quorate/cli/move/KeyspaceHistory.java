@@ -17,10 +17,10 @@ import java.util.Optional;
 
 /**
  * Identifies a keyspace's timeline, here called its "history" (not the MVCC history). A restore,
- * recovery or wipe starts a new timeline, which may lack keys of the old timeline. Exports and
- * import checkpoints record the timeline, to detect such a change.
+ * disaster recovery or wipe starts a new timeline, which may lack keys of the old timeline. Exports
+ * and import checkpoints record the timeline, to detect such a change.
  *
- * @param epoch rises at each restore, standby promotion and recovery of the cluster
+ * @param epoch rises at each restore, standby promotion and disaster recovery of the cluster
  * @param group the keyspace's group number, which changes when a quorum keyspace is recreated empty
  * @param id the id of the cluster's timeline, in hex, which changes when the cluster is wiped and
  *     set up again; empty if unknown
@@ -28,8 +28,8 @@ import java.util.Optional;
 record KeyspaceHistory(long epoch, long group, String id) {
 
     /**
-     * The timeout for fetching the id of the cluster's timeline from the first consensus group. The
-     * timeout is short because an export must work even while that group is down.
+     * The timeout for fetching the id of the cluster's timeline from the metadata group (group 1).
+     * The timeout is short because an export must work even while that group is down.
      */
     private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
@@ -42,7 +42,10 @@ record KeyspaceHistory(long epoch, long group, String id) {
         return new KeyspaceHistory(state.header().epoch(), state.keyspace().group(), idOf(client));
     }
 
-    /** Identifies the timeline by a read's response header, so that no leader is needed. */
+    /**
+     * Identifies the keyspace's current timeline. Takes the epoch and the group number from the
+     * response header of a read, so this works even without a leader.
+     */
     static KeyspaceHistory of(KvClient client, Header read) {
         return new KeyspaceHistory(read.epoch(), read.group(), idOf(client));
     }
@@ -88,8 +91,9 @@ record KeyspaceHistory(long epoch, long group, String id) {
     }
 
     /**
-     * Throws if the keyspace is no longer on this timeline, because a restore or recovery may then
-     * have lost keys. {@code task} names the running export or import in the error message.
+     * Throws if a restore, disaster recovery or wipe has started a new timeline for the keyspace,
+     * because keys may have been lost. {@code task} names the running export or import in the error
+     * message.
      */
     void requireContinued(KvClient client, KeyspaceState now, String task) {
         requireContinuedBy(of(client, now), task);
@@ -104,8 +108,8 @@ record KeyspaceHistory(long epoch, long group, String id) {
     }
 
     /**
-     * Whether this timeline is the same as {@code earlier}, which means that no restore, recovery
-     * or wipe has happened in between. An unknown timeline id matches any id.
+     * Whether this timeline is the same as {@code earlier}, which means that no restore, disaster
+     * recovery or wipe has happened in between. An unknown timeline id matches any id.
      */
     boolean continues(KeyspaceHistory earlier) {
         return epoch == earlier.epoch

@@ -38,7 +38,10 @@ final class SourceCheck {
     private SourceCheck() {}
 
     /**
-     * @param oldest the oldest revision that etcd can read
+     * Compares a sample of the imported keys with etcd's versions of the same keys.
+     *
+     * @param loaded the keys that have been imported into the keyspace
+     * @param oldest the oldest revision that etcd can still read
      */
     static Verdict of(Iterator<KeyValue> loaded, EtcdHistory etcd, long oldest) {
         SortedSet<KeyValue> sample = sample(loaded);

@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Makes random calls to the counters or sets under one prefix, and checks them. Thread-safe. */
+/**
+ * Makes random calls to the counters or sets under one key prefix. Records the calls, and checks
+ * their results for consistency. Thread-safe.
+ */
 public final class DataTypeWorkload {
 
     private static final int ELEMENTS = 4;
@@ -85,8 +88,8 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Reads all keys at the end of a run, so that a lost write shows in the history. Throws {@code
-     * KvException} if the read failed.
+     * Reads all keys at the end of a run and records the values, so that the checker can detect a
+     * lost write. Throws {@code KvException} if the read fails.
      */
     public void readAll(Kv store, int replicas) {
         long begun = System.nanoTime();
@@ -95,7 +98,11 @@ public final class DataTypeWorkload {
         shown.forEach((key, values) -> recorder.addRead(key, 0, replicas, begun, values));
     }
 
-    /** Checks the history. No call may be in flight. */
+    /**
+     * Checks the recorded calls for consistency. Call this only after all calls have ended.
+     *
+     * @param copies the keyspace's replication factor
+     */
     public Verdict check(int copies) {
         return isCounter
                 ? DataTypeCheck.ofCounters(recorder.history(), copies)

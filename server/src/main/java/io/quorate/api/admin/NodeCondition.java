@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Facts about this node for {@code kvctl doctor} and the console. The code that assembles the node
- * supplies them, because the services cannot see them.
+ * Facts about this node for {@code kvctl doctor} and the console. The node's startup code supplies
+ * these facts, because the gRPC services have no direct access to them.
  *
- * @param withoutDescriptors the groups that stay closed for lack of file descriptors
- * @param certificateExpiry when the first of its certificates expires; empty without TLS
+ * @param withoutDescriptors the groups that the node cannot open for lack of file descriptors
+ * @param certificateExpiry the earliest expiry of the node's certificates; empty without TLS
  * @param refusesCertificates whether the certificate files on the disk are invalid
- * @param problems this node's own problems, as phrases to print after its name
+ * @param problems this node's own problems, as phrases to print after the node's name
  */
 public record NodeCondition(
         DataDirStatus dataDir,

@@ -44,8 +44,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Reports where replicas are placed, and proposes operators' placement changes to group 1. Runs on
- * the event loop.
+ * Reports which members hold each group's replicas, and lets operators change that placement. Each
+ * change is proposed to the metadata group (group 1), which stores the placement. Runs on the event
+ * loop.
  */
 record PlacementService(
         GroupContext context, ServedGroup first, LocalGroups localGroups, VersionChecks versions)
@@ -54,8 +55,9 @@ record PlacementService(
     @Override
     public void status(
             PlacementStatusRequest request, StreamObserver<PlacementStatusResponse> responses) {
-        // Catch up first, so that a caller who has just started a replica move sees it in the
-        // status, whichever member is asked.
+        // First let this node catch up with the metadata group (group 1), which stores the
+        // placement. A caller who has just started a replica move then sees the move in the status,
+        // whichever member answers.
         if (directory().usesPlacement() && first.engineView().leader().isPresent())
             context.names().catchUp(responses, () -> sendStatus(responses));
         else sendStatus(responses);
@@ -185,7 +187,10 @@ record PlacementService(
         return first.state().members().orElse(Members.NONE);
     }
 
-    /** Builds a change from the current directory, checks it, and proposes it. */
+    /**
+     * Builds a placement change, checks it, and proposes it. First catches up with the metadata
+     * group (group 1), so that {@code build} sees the current placement.
+     */
     private void change(StreamObserver<ChangeResponse> responses, Supplier<PlacementChange> build) {
         context.names()
                 .catchUp(
@@ -205,9 +210,10 @@ record PlacementService(
     }
 
     /**
-     * Throws a gRPC error if a group that runs on all members has not applied the latest membership
-     * change. Call this before setting the group's number of replicas. That change records every
-     * cluster member as a replica, which is correct only if every member has joined the group.
+     * Throws a gRPC error if a group that is replicated on all members has not applied the latest
+     * membership change. Call this before setting the group's number of replicas. Setting the
+     * number records every cluster member as a replica, which is correct only if every member has
+     * joined the group.
      */
     private void requireAllMembers(GroupId id) {
         if (directory()
@@ -270,8 +276,9 @@ record PlacementService(
     }
 
     /**
-     * Whether an applied change actually took effect. The state machine ignores a change that an
-     * earlier log entry has made stale, such as a move started by the placement planner.
+     * Whether a placement change took effect when its log entry was applied. The state machine
+     * ignores a change that an earlier entry has made stale. For example, the automatic placement
+     * planner may have started another replica move first.
      */
     private boolean hasTakenEffect(PlacementChange change) {
         return switch (change) {

@@ -20,7 +20,7 @@ public interface SnapshotSource {
     record Damaged(String why) implements Result {}
 
     enum NotTaken implements Result {
-        /** The member has applied no entry. */
+        /** There is nothing to snapshot, because the member has not applied any log entry. */
         NO_STATE,
         NO_SPACE,
         /** The disk or the store reported an error. The server's log has the details. */
@@ -28,7 +28,8 @@ public interface SnapshotSource {
     }
 
     /**
-     * Takes and checks a snapshot of the live state, on the thread that owns the state directories.
+     * Takes a snapshot of the node's current data, and checks the snapshot for corruption. Call
+     * this only on the thread that owns {@code shelf}.
      */
     static Result takeFrom(StateDirectories shelf) throws IOException {
         Optional<Manifest> manifest = shelf.takeSnapshot();

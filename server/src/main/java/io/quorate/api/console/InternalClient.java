@@ -35,8 +35,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Makes the web console's API calls. They go through this node's dispatcher, so the console shows
- * what clients see. Any thread may use it. Responses arrive on a separate event loop.
+ * Makes the web console's API calls. The calls take the same path through this node as a client's
+ * calls, so the console shows what clients see. Any thread may use this class. Responses arrive on
+ * an event loop that is separate from the replica's.
  */
 public final class InternalClient implements AutoCloseable {
 
@@ -113,8 +114,9 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * Makes a call at this node, and decodes all its responses into one result. The future fails
-     * with a {@link CallFailedException}, also if the node's loop hangs.
+     * Makes a call to this node, and decodes all the call's responses into one result. If the call
+     * fails or times out, the future fails with a {@link CallFailedException}. The timeout works
+     * even if the node's event loop hangs.
      */
     private <Q, A, T> CompletionStage<T> call(
             MethodDescriptor<Q, A> method,
@@ -151,7 +153,9 @@ public final class InternalClient implements AutoCloseable {
                 .thenApply(MemberStatus::new);
     }
 
-    /** This node's measurements, with the newest samples of its load. */
+    /**
+     * Fetches this node's metrics, including at most {@code samplesMax} of its newest load samples.
+     */
     public CompletionStage<MemberMeasurements> measure(int samplesMax) {
         return ask(DiagnosticsGrpc.getMeasureMethod(), new Metadata(), measureRequest(samplesMax))
                 .thenApply(MemberMeasurements::new);

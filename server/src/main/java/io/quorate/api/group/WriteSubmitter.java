@@ -84,7 +84,10 @@ public record WriteSubmitter(
         command(permit, command, responses, UnaryOperator.identity(), response);
     }
 
-    /** Posts a command and responds. {@code validate} may replace the outcome with a rejection. */
+    /**
+     * Posts a command to the replica, and responds to the call with the command's outcome. Before
+     * the response is built, {@code validate} can replace the outcome with a rejection.
+     */
     public <T> void command(
             Permit permit,
             Command command,

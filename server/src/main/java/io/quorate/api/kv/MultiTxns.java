@@ -40,8 +40,8 @@ import java.util.function.Supplier;
  * Serves transactions across keyspaces. Each transaction is served by its coordinating group, which
  * is the lowest-numbered group that the transaction uses. Runs on the event loop.
  *
- * @param first the state of group 1, which has the names of all keyspaces
- * @param directory the newest keyspace directory that this node has seen
+ * @param first the state of the metadata group (group 1), which has the names of all keyspaces
+ * @param directory supplies this node's newest copy of the map from keyspaces to their groups
  */
 public record MultiTxns(
         GroupContext group,
@@ -123,9 +123,10 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id; empty if the keyspace does not exist. While a restarted node
-     * replays its log, its copy of group 1 may briefly list a deleted keyspace that had its own
-     * group. The result is empty for that keyspace too.
+     * Finds a keyspace's group and id; empty if the keyspace does not exist. Also empty for a
+     * deleted keyspace that had its own group, even if this node's replica of the metadata group
+     * (group 1) still lists that keyspace. The list can be briefly stale in this way while a
+     * restarted node replays its log.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

@@ -18,10 +18,16 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** One group's open pipelines, and what they share. Used on the event loop. */
+/**
+ * Tracks one group's open pipelines (streaming RPCs that carry batches of operations), and holds
+ * the state that these streams share, such as their memory limits. Used on the event loop.
+ */
 public final class Pipelines {
 
-    /** The most open pipeline streams per group. Each may hold some megabytes of memory. */
+    /**
+     * The limit on a group's open pipelines (streaming RPCs that carry batches of operations). Each
+     * stream can hold several megabytes of memory.
+     */
     static final int STREAMS_MAX = 1_024;
 
     final GroupContext group;
@@ -68,8 +74,8 @@ public final class Pipelines {
     }
 
     /**
-     * Runs a task after the event loop has next read its sockets. It uses a very short timer,
-     * because Netty runs a scheduled task only after that read.
+     * Runs a task after the event loop's next read from its sockets. The task is scheduled with a
+     * very short delay, because Netty reads the sockets before it runs scheduled tasks.
      */
     void afterSockets(Runnable task) {
         if (loop instanceof EventLoop timers) {

@@ -34,7 +34,12 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         /** A matching change was made. */
         void changed();
 
-        /** Called when changes arrive but none of them matches. The idle timer restarts. */
+        /**
+         * Called when watched keys have changed, but {@link #matches} accepts none of the changes.
+         * The timer for {@link #idle} restarts.
+         *
+         * @param through the revision up to which the watch has now seen all changes
+         */
         default void othersChanged(long through) {}
 
         /** A compaction has removed revisions that the watch has not seen yet. */
@@ -43,7 +48,10 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         /** The watch could not begin, or was ended. */
         void failed(StatusRuntimeException why);
 
-        /** No change was made for some time. The wait goes on, unless the listener cancels it. */
+        /**
+         * Called when no watched key has changed for the idle interval. The watch stays open,
+         * unless the listener cancels it.
+         */
         default void idle() {}
     }
 
@@ -58,8 +66,11 @@ final class OneShotWatch implements ReadCallback, WatchSink {
     private boolean isOver;
 
     /**
-     * @param from the first revision to watch; this node has applied the revision before it
-     * @param idleNanos how often to call {@link Listener#idle}
+     * Creates a watch, which starts when {@link #begin} is called.
+     *
+     * @param from the first revision to watch. This node must have applied revision {@code from -
+     *     1}.
+     * @param idleNanos how often to call {@link Listener#idle} while no watched key changes
      */
     OneShotWatch(
             LocksService service,
@@ -103,7 +114,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
 
     /**
      * Handles a batch of events. The first batch confirms that the watch is open. A later batch
-     * without events means that the idle time has passed.
+     * without events means that no watched key has changed for {@code idleNanos}.
      */
     @Override
     public void send(WatchBatch batch) {

@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 final class PageWindow {
 
     /**
-     * No further range read starts while pages of this many bytes are being fetched. Even if three
-     * replicas each send this much, the total fits the memory budget for requests.
+     * The limit on the estimated bytes of the pages being fetched. At the limit, further range
+     * reads wait. Even if three replicas each send this many bytes, the total fits within the
+     * node's memory limit for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 
@@ -43,7 +44,10 @@ final class PageWindow {
         latestPageBytes = pageBytes;
     }
 
-    /** Starts queued reads until the byte limit is reached. A reentrant call does nothing. */
+    /**
+     * Starts queued page reads until the estimated bytes in flight reach {@link #BYTES_MAX}. A
+     * nested call, from a read that ends immediately, does nothing.
+     */
     private void admit() {
         if (isAdmitting) return;
         isAdmitting = true;

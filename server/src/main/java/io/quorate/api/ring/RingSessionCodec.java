@@ -17,9 +17,11 @@ final class RingSessionCodec {
     private RingSessionCodec() {}
 
     /**
-     * Decodes a quorum keyspace's session. {@code floor} lists the writes that the session has read
-     * or made. An empty {@code requested} means all guarantees. Throws a gRPC error for an unknown
-     * guarantee or a malformed floor.
+     * Decodes a client's session for a quorum keyspace. Throws a gRPC error for an unknown
+     * guarantee or a malformed {@code floor}.
+     *
+     * @param floor the writes that the session has read or made
+     * @param requested the session guarantees that the client wants; an empty list means all
      */
     static RingSession session(RingFloor floor, List<SessionGuarantee> requested) {
         var guarantees = EnumSet.allOf(RingSession.Guarantee.class);

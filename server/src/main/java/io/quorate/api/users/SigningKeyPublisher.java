@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes this process's public key in the log of group 1, so that all members can verify the
- * sign-in tokens that this process issues. Until the key is published, only this member accepts
- * those tokens. Runs on the event loop.
+ * Publishes this process's public key in the log of the metadata group (group 1), so that all
+ * members can verify the sign-in tokens that this process issues. Until the key is published, only
+ * this member accepts those tokens. Runs on the event loop.
  */
 final class SigningKeyPublisher {
 

@@ -7,8 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AuditLog {
 
     /**
-     * The most heap for pipelined operations that wait for their results. An operation is logged
-     * only when its result arrives, and a follower that forwards a pipeline may receive many
+     * The limit on the heap used to remember operations whose audit lines are not written yet. It
+     * applies to pipelines (streaming RPCs that carry batches of operations). An operation is
+     * logged only when its result arrives, and a follower that forwards a pipeline can receive many
      * operations before the first result. Operations beyond the limit get no audit line, and are
      * counted as lost lines.
      */
