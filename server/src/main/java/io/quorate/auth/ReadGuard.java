@@ -23,8 +23,8 @@ public interface ReadGuard {
     }
 
     /**
-     * Whether the read may be served: the caller has the right to read, and the keyspace is not
-     * being restored or imported. If not, this method tells the caller why.
+     * Whether the read may be served: the client has the right to read, and the keyspace is not
+     * being restored or imported. If not, passes the refusal to {@code caller}.
      */
     default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
         if (!allows(state, keyspace, caller)) return false;
@@ -32,7 +32,7 @@ public interface ReadGuard {
         return state.loading().isEmpty();
     }
 
-    /** Whether the caller has the right to read. If not, this method tells the caller why. */
+    /** Whether the client has the right to read. If not, passes the refusal to {@code caller}. */
     default boolean allows(KeyValueMachine state, int keyspace, FailureCallback caller) {
         Access access = authorize(state, keyspace);
         if (access != Access.ALLOWED) caller.refused(AccessErrors.of(access));

@@ -69,7 +69,10 @@ final class BackupStore implements AutoCloseable {
             return manifest.map(BackupManifest::sequence).orElse(0L);
         }
 
-        /** The backup's revision in the first consensus group; 0 if it has no manifest. */
+        /**
+         * The revision of the cluster's metadata group (group 1) in this backup; 0 if the backup
+         * has no manifest.
+         */
         long revision() {
             return manifest.map(BackupManifest::revision).orElse(0L);
         }
@@ -124,7 +127,7 @@ final class BackupStore implements AutoCloseable {
         return destination;
     }
 
-    /** The backups, oldest first. Those without a manifest come before the others. */
+    /** The complete backups, oldest first. Backups without a manifest come before all others. */
     List<Entry> list() throws IOException {
         return listWithRemains().stream().filter(Entry::isComplete).toList();
     }
@@ -169,8 +172,9 @@ final class BackupStore implements AutoCloseable {
                         .ifPresent(manifest -> manifests.put(name, manifest));
             return Optional.ofNullable(manifests.get(name));
         } catch (IOException failed) {
-            // An unreadable manifest, such as another user's, must not fail a save. Its backup is
-            // listed with an unknown history, and is kept.
+            // // An unreadable manifest, such as another user's, must not stop kvctl from saving a
+            // new backup. The manifest's own backup is listed as of unknown origin, and is not
+            // deleted.
             unreadable.put(name, failed);
             return Optional.empty();
         }
@@ -236,7 +240,10 @@ final class BackupStore implements AutoCloseable {
         }
     }
 
-    /** Downloads a backup. Throws a {@link BackupError} if it is not what was uploaded. */
+    /**
+     * Downloads a backup. Throws a {@link BackupError} unless the downloaded bytes match the
+     * backup's checksum file.
+     */
     void read(Entry backup, OutputStream out) throws IOException {
         String name = backup.name();
         Optional<String> saved =

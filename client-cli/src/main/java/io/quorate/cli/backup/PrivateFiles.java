@@ -53,7 +53,7 @@ public final class PrivateFiles {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
     }
 
-    /** Writes a file that is empty or missing, and fsyncs it. */
+    /** Writes {@code content} to {@code file}, which must be empty or absent, and fsyncs it. */
     public static void write(Path file, Content content) throws IOException {
         if (Files.notExists(file)) createFile(file);
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

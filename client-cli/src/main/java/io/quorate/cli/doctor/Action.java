@@ -27,19 +27,18 @@ sealed interface Action {
     record FreeSpace(String member, long bytes) implements Action {}
 
     /**
-     * Restores a backup into a new cluster: kvctl, run with {@code argv}, prints the command that
-     * starts each node.
+     * Restores a backup into a new cluster. The operator runs kvctl with {@code argv}, and kvctl
+     * prints the command that starts each new node.
      */
     record Restore(List<String> argv) implements Action {}
 
-    /** Keeps the clients of some keyspaces from writing, until the step is done. */
+    /** Tells the operator to stop the clients of these keyspaces until the step is done. */
     record StopClients(List<String> keyspaces) implements Action {}
 
     /**
-     * A marker in a step's list of actions, which tells the operator to keep the actions after the
-     * marker and to finish them. Those actions put a keyspace's keys back. The cluster looks
-     * healthy even without the keys, so a later run of the doctor will not advise those actions
-     * again.
+     * A marker in a step's list of actions. It tells the operator to note down the remaining
+     * actions, which put a keyspace's keys back, and to finish them all. A later run of the doctor
+     * will not repeat this advice, because the cluster looks healthy even without the keys.
      */
     record MustFinish() implements Action {}
 

@@ -40,8 +40,8 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
          */
         DAMAGED,
         /**
-         * The node is still running, although it was removed, or excluded by a recovery or a
-         * promotion.
+         * The node is still running, but is no longer a member. It was removed, or was left out by
+         * a disaster recovery or by the promotion of a standby site.
          */
         REMOVED
     }
@@ -80,7 +80,7 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
         return isMember() && listing.getNext() != Standing.STANDING_GONE;
     }
 
-    /** Whether this node runs, stays a member, and takes entries from the leaders. */
+    /** Whether this node is up, is not being removed, and accepts log entries from the leaders. */
     boolean replicates() {
         return is(State.UP) && stays() && !facts().getFrozen();
     }

@@ -81,8 +81,9 @@ final class PartialFacts {
             boolean isWhole =
                     ring.getStoreDamage().isEmpty() && report.getJournal().getHolesCount() == 0;
             facts.addRingsBuilder().setGroup(ring.getGroup()).setServing(isWhole);
-            // The report lacks the keyspace's quorum sizes. Assume W=1, the worst case, so that the
-            // doctor warns of every possible loss of writes.
+            // // The report does not give the keyspace's quorum sizes. Assume the worst case, that
+            // one replica is enough to acknowledge a write (W=1), so that the doctor warns of every
+            // possible loss of writes.
             directory.addLocations(
                     location(ring)
                             .addReplicas(idOf(report))

@@ -22,7 +22,7 @@ final class Survivors {
 
     /**
      * Orders the candidate sets of survivors by avoidable loss, least first. A loss is avoidable if
-     * a reachable node still has the data, but the recovery would discard it.
+     * a reachable node still has the data, but disaster recovery would discard that data.
      */
     private static final Comparator<Survivors> BY_AVOIDABLE_LOSS =
             Comparator.comparingInt((Survivors way) -> way.abandonedGroups)
@@ -49,14 +49,17 @@ final class Survivors {
     private boolean awaitsStandby;
 
     /**
-     * How many excluded replicas have a more up-to-date log than the survivors. Counted apart from
-     * the lost revisions, because some log entries create no revision.
+     * How many replicas outside the survivors have a more up-to-date log than any survivor.
+     * Counting lost revisions would miss some of them, because not every log entry creates a
+     * revision.
      */
     private int staleLogs;
 
     /**
-     * Estimates the losses. {@code kind} is {@code PROMOTE_SITE}, {@code RECOVER_MEMBERS} or {@code
-     * SOLE_SURVIVOR}.
+     * Estimates what data is lost if the cluster continues with only the nodes in {@code kept}.
+     *
+     * @param kind the method of disaster recovery: {@code PROMOTE_SITE}, {@code RECOVER_MEMBERS} or
+     *     {@code SOLE_SURVIVOR}
      */
     Survivors(ClusterView cluster, Step.Kind kind, List<Node> kept) {
         this.cluster = cluster;
@@ -83,33 +86,33 @@ final class Survivors {
     }
 
     /**
-     * The leaderless (quorum) keyspaces that this choice of survivors empties, but whose keys can
-     * be exported beforehand.
+     * The quorum (leaderless) keyspaces that would start empty after disaster recovery with these
+     * survivors, but whose keys can be exported beforehand.
      */
     List<RingState> rescuedRings() {
         return rescuedRings;
     }
 
     /**
-     * The groups that this choice of survivors empties, each with the member from which its keys
-     * can be exported beforehand.
+     * The groups that would start empty after disaster recovery with these survivors. Each group
+     * maps to the member from which its keys can be exported beforehand.
      */
     SequencedMap<GroupState, Node> rescuedGroups() {
         return rescuedGroups;
     }
 
     /**
-     * Whether the recovery or promotion command needs {@code --force}, as when another site has
-     * newer data than the survivors.
+     * Whether the command for disaster recovery or standby promotion needs {@code --force}, for
+     * example because another site has newer data than the survivors.
      */
     boolean needsForce() {
         return needsForce;
     }
 
     /**
-     * Whether a node that is not among the survivors should keep running during the recovery. True
-     * for the nodes of another standby site, so that the recovery command can compare their logs
-     * with the survivors' logs.
+     * Whether a node that is not among the survivors should keep running during disaster recovery.
+     * True for the nodes of another standby site, so that the recovery command can compare their
+     * logs with the survivors' logs.
      */
     boolean keepsRunning(Node node) {
         String nodeSite = cluster.siteOf(node);
@@ -177,10 +180,12 @@ final class Survivors {
     }
 
     /**
-     * Plans to save the keys of a group of which no survivor has a replica, and returns whether
-     * that is possible. The keys are exported from a running member that cannot join the recovery,
-     * for example because its write-ahead log has a gap. The export lacks the entries that this
-     * member has not applied.
+     * Handles a group of which no survivor has a usable replica: plans to export the group's keys
+     * before disaster recovery. Returns whether an export is possible.
+     *
+     * <p>The keys come from a member that is running but cannot be a survivor, for example because
+     * its write-ahead log has a gap. The export lacks the log entries that this member has not
+     * applied.
      */
     private boolean rescues(GroupState group) {
         if (dropsUncommitted() || kind != Step.Kind.RECOVER_MEMBERS || group.isFirst())
@@ -200,9 +205,9 @@ final class Survivors {
     }
 
     /**
-     * Whether the group has intact replicas, but none of them is among the survivors. The group
-     * could then continue on a survivor's damaged store, but would have no replica from which to
-     * repair that store.
+     * Whether the group has intact replicas, but none of them is among the survivors. After
+     * disaster recovery, the group would then have only damaged replicas, and no intact copy from
+     * which to repair them.
      */
     private boolean leavesOutEveryIntactCopy(GroupState group) {
         List<String> intact =
@@ -215,9 +220,9 @@ final class Survivors {
     }
 
     /**
-     * Whether a group can continue from this replica. The replica must have a log. In a recovery
-     * with {@code kvd --sole-survivor}, the replica's store must also open, or else that command
-     * leaves the group stopped.
+     * Whether a group can continue from this replica after disaster recovery. The replica must have
+     * a log. For {@code kvd --sole-survivor}, the replica's RocksDB store must also be able to
+     * open, because that command otherwise leaves the group stopped.
      */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =
@@ -237,8 +242,9 @@ final class Survivors {
     }
 
     /**
-     * The most changes by which any excluded replica is ahead of {@code source}, the replica from
-     * which the group continues. Also updates {@link #staleLogs} and {@link #needsForce}.
+     * Compares {@code source}, the replica from which the group continues, with the replicas
+     * outside the survivors. Returns the largest number of revisions by which such a replica is
+     * ahead. Also updates {@link #staleLogs} and {@link #needsForce}.
      */
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;
@@ -287,8 +293,9 @@ final class Survivors {
     }
 
     /**
-     * Whether a replica is corrupt, but would serve after a restart with {@code --scrub-rate 0},
-     * because its store opens and has no record of the corruption.
+     * Whether a replica is corrupt, but would serve again after a restart with {@code --scrub-rate
+     * 0}, which turns off the background check of all rows. That is the case if the replica's store
+     * can be opened and has not recorded the corruption.
      */
     static boolean servesAfterRestart(GroupReplicaFacts replica) {
         return replica.getCorrupt() && !replica.getUnopened() && !replica.getStaysQuarantined();
@@ -336,11 +343,12 @@ final class Survivors {
     }
 
     /**
-     * The keyspaces in which continuing with these survivors may leave cross-group transactions
-     * partly applied. If two groups have shared a transaction and either loses log entries, the
-     * keyspaces of both are listed. A replica with unapplied entries is assumed to have shared
-     * transactions with every group, because the doctor cannot tell which groups those entries
-     * involve.
+     * The keyspaces in which disaster recovery with these survivors may leave a cross-group
+     * transaction partly applied. If two groups took part in the same transaction and either group
+     * loses log entries, the keyspaces of both are listed.
+     *
+     * <p>The doctor cannot tell which groups a replica's unapplied entries involve. It therefore
+     * assumes that such entries include transactions with every other group.
      */
     List<String> torn() {
         Set<Integer> torn = new TreeSet<>();

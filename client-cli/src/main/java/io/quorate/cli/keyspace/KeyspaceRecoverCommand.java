@@ -61,8 +61,8 @@ final class KeyspaceRecoverCommand extends NamedKeyspaceCommand {
     }
 
     /**
-     * Waits until the lost consensus groups, which the recovery has recreated, answer. Right after
-     * the recovery, a member may still report them as lost.
+     * Waits until the consensus groups that {@code keyspace recover} has recreated answer requests.
+     * For a moment after that command, a member may still report the groups as lost.
      */
     private void awaitService(KvClient client, List<Integer> groups) {
         long deadline = System.nanoTime() + globals().timeout().toNanos();

@@ -9,18 +9,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Recreates the leases of an import's source in the target cluster, so that keys that shared a
- * lease still expire together.
+ * Recreates leases during an import. Keys that shared a lease in the source store get one shared
+ * lease in the target cluster, so that they still expire together.
  */
 final class SharedLeases {
 
     /**
-     * The most source leases to remember; equal to a cluster's limit on leases. If a forgotten
-     * lease appears again in the source, the destination grants another lease for it.
+     * The most source leases to remember. This equals a cluster's limit on leases. If a forgotten
+     * source lease appears again, the import grants a second lease for it in the target cluster.
      */
     private static final int KNOWN_MAX = 100_000;
 
-    /** The most attempts to grant a lease. Retries are safe: a duplicate lease expires unused. */
+    /**
+     * The most attempts to grant a lease. A retry is safe: at worst it creates a second lease,
+     * which expires unused.
+     */
     private static final int ATTEMPTS_MAX = 3;
 
     private static final long ENDED = -1;

@@ -46,7 +46,10 @@ final class MemberTable {
                 .column("LAG", (_, status) -> cluster.lag(status));
     }
 
-    /** Adds the address column. Every table needs it to identify a member that is down. */
+    /**
+     * Adds the address column. Every table needs this column, because the row of a member that is
+     * down shows the member's address.
+     */
     MemberTable address() {
         return column(ADDRESS, (row, _) -> row.address());
     }

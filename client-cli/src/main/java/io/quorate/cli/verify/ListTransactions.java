@@ -40,7 +40,10 @@ record ListTransactions(Function<String, Bytes> keys, long lease) {
         return new Response.Elements(text.map(all -> List.of(all.split(","))).orElse(List.of()));
     }
 
-    /** Reads a list or appends to it. An append passes the list's new value to {@code put}. */
+    /**
+     * Executes one step of a transaction: reads a list or appends to it. An append passes the
+     * list's new value to {@code put}.
+     */
     static Response step(Invocation step, Optional<Bytes> list, Consumer<Bytes> put) {
         if (!(step instanceof Invocation.Append append)) return elements(list);
         String before = list.map(all -> OperationExecutor.text(all) + ",").orElse("");

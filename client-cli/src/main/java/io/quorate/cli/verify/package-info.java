@@ -1,6 +1,7 @@
 /**
- * {@code kvctl verify}: runs clients against a cluster, records their history, and has {@link
- * io.quorate.verify} check it. The workloads must know neither picocli nor how kvctl prints.
+ * {@code kvctl verify}: runs clients against a cluster, and records their requests and responses.
+ * The checkers in {@link io.quorate.verify} then check that record for consistency. The workloads
+ * must know neither picocli nor how kvctl prints.
  *
  * <p>Start reading at {@code WorkloadDriver}, then {@code WorkloadRun}.
  */

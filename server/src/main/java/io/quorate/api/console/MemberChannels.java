@@ -15,10 +15,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The channels to the members' client ports. Any thread may use it. */
+/** The gRPC channels to the members' client ports. Thread-safe. */
 final class MemberChannels {
 
-    /** The limit on open channels, which is more than a cluster has members. */
+    /** The most open channels. This is twice the largest possible number of members. */
     private static final int CHANNELS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoopGroup loop;

@@ -74,12 +74,15 @@ final class EtcdCall {
                 .map(secret -> secret.contains(" ") ? secret : AuthorizationHeader.text(secret));
     }
 
-    /** A call for the same client that is not canceled when the client leaves. */
+    /** Creates a new call for the same client. The new call continues even if the client leaves. */
     EtcdCall detached() {
         return new EtcdCall(node, client, context.fork());
     }
 
-    /** Like {@link #detached}, but a failed request is not retried once the client has left. */
+    /**
+     * Creates a new call for the same client. If the client leaves, the new call's current request
+     * continues, but is not retried if it fails.
+     */
     EtcdCall uncancelable() {
         return new EtcdCall(node, client, context.fork(), () -> !hasEnded);
     }
@@ -150,7 +153,10 @@ final class EtcdCall {
         Responses.fail(responses, why);
     }
 
-    /** Runs {@code then} once a step has succeeded, or ends the stream with the step's failure. */
+    /**
+     * Runs {@code then} once {@code step} has succeeded. If {@code step} fails, closes the response
+     * stream with that error instead.
+     */
     void whenDone(CompletableFuture<?> step, StreamObserver<?> responses, Runnable then) {
         Runnable unlessEnded =
                 () -> {
@@ -195,7 +201,7 @@ final class EtcdCall {
         return "true".equals(headers.get(Forwarder.NEEDS_LEADER));
     }
 
-    /** The ways in which this call can wait for the local replica. */
+    /** Lets this call wait for the local replica, for example until it has applied a write. */
     ReplicaWaits waits() {
         return new ReplicaWaits(this);
     }
@@ -236,9 +242,11 @@ final class EtcdCall {
     }
 
     /**
-     * Makes a call with any number of responses. It is retried only until the first response.
+     * Makes a call that can return any number of responses. A failed call is retried only if no
+     * response has arrived yet.
      *
-     * @param goesOn takes a response, and returns whether it wants more; may throw a gRPC error
+     * @param goesOn handles each response, and returns whether to read more responses; may throw a
+     *     gRPC error
      */
     <Q extends Message, A> CompletableFuture<Void> read(
             MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {

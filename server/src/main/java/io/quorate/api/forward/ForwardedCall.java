@@ -33,11 +33,11 @@ import java.util.function.Supplier;
  * Forwards one client's messages to the leader. Relays the leader's responses and refusals back
  * unchanged. Each side is read only as fast as the other takes messages. Runs on the event loop.
  *
- * <p>This node has a memory budget for responses that clients have not read yet, and relayed
- * responses count against that budget. A large unary response is not read from the leader until the
- * budget has room. A stream's responses cannot be held back that way, because the leader sends up
- * to a full flow-control window in advance. So when the budget runs low, this node ends a read-only
- * stream, and the client resumes the stream.
+ * <p>This node limits the memory for responses that clients have not read yet, including relayed
+ * responses. A large unary response is not read from the leader until enough of that memory is
+ * free. A stream's responses cannot be held back that way, because the leader sends up to a full
+ * flow-control window in advance. So when that memory runs low, this node ends a read-only stream,
+ * and the client resumes the stream.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -45,15 +45,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
     /**
-     * How long the client of a read-only stream may read nothing before the stream is ended. The
-     * stream is ended only if the node's memory budget for responses is used up.
+     * How long the client of a read-only stream may stop reading. After this time, the node ends
+     * the stream as soon as its memory for unread responses is used up.
      */
     private static final long STALL_MILLIS_MAX = 500;
 
     /**
-     * How long a large response may wait for room in the node's memory budget for responses. The
-     * wait is limited because the start of the response is already buffered here, so waiting
-     * responses alone could exhaust the budget.
+     * How long a large response may wait for room in the node's memory for unread responses. Each
+     * waiting response already has its first bytes buffered on this node. Without a time limit,
+     * those buffers alone could use up that memory.
      */
     private static final long ROOM_SECONDS_MAX = 20;
 
@@ -73,15 +73,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private Optional<ScheduledFuture<?>> stallTimer = Optional.empty();
 
     /**
-     * The memory reserved for a large response, in bytes. It counts against the node's memory
-     * budget for responses until the forwarded call ends.
+     * The bytes reserved for a large response. They count against the node's memory limit for
+     * unread responses until the forwarded call ends.
      */
     private long reservedBytes;
 
     /**
-     * The request of a unary call, kept here until the client half-closes. Given the request
-     * earlier, gRPC would only buffer it until the half-close. gRPC would leak that buffer if the
-     * call were cancelled or refused in between.
+     * The request of a unary call, kept here until the client half-closes. If the request were
+     * forwarded earlier, gRPC would only buffer it until the half-close, and would leak that buffer
+     * if the call were cancelled or refused in between.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
@@ -167,9 +167,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Stops forwarding a stream, and ends it with an error. An error tells the client that its
-     * unanswered requests had no effect. So unless the stream is read-only, the error is sent only
-     * after the leader has answered all forwarded requests.
+     * Stops forwarding a stream, and ends the stream with an error. The client takes such an error
+     * to mean that its unanswered requests had no effect. On a stream that can write, the error is
+     * therefore delayed until the leader has answered all forwarded requests.
      */
     void endEarly(Failure why) {
         if (isRead && !isCancelled) {
@@ -294,7 +294,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         if ((status.isOk() || isRead) && earlyEndCause.isPresent()) {
             Responses.refuse(client, failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
-            // The leader says this node was removed from the cluster, so send the client elsewhere.
+            // // The leader says that this node was removed from the cluster. Report the leader as
+            // unreachable, so that the client tries another member.
             Responses.refuse(client, unreachable.get());
         } else if (hidesRedirects && isRedirect(status, trailers)) {
             Responses.refuse(client, failures.of(new Failure.NotLeader(Optional.empty())));
@@ -321,9 +322,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /**
      * The error for a forwarded call that the leader has not answered.
      *
-     * <p>A stream of writes that has reached the leader ends with its plain gRPC status, because
-     * its unanswered writes may have taken effect. One of Quorate's own errors would be wrong here:
-     * on a stream, those errors promise that no unanswered write took effect.
+     * <p>If a stream of writes has reached the leader, its unanswered writes may have taken effect.
+     * Such a stream therefore ends with the plain gRPC status. A Quorate error on a stream would
+     * promise the client that no unanswered write took effect.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
@@ -352,7 +353,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
             requestFromClient();
         }
 
-        /** May be called on gRPC's own thread, if the leader's name cannot be resolved. */
+        /** If the leader's host name cannot be resolved, gRPC may call this off the event loop. */
         @Override
         public void onClose(Status status, Metadata trailers) {
             if (loop.inEventLoop()) ended(status, trailers);

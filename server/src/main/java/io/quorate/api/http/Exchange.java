@@ -46,8 +46,8 @@ final class Exchange {
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /**
-     * How long a client may leave a response unread. After that, it is disconnected as soon as the
-     * node's memory budget for responses is used up.
+     * How long a client may leave a response unread. After this time, the client is disconnected as
+     * soon as the node's memory for unread responses is used up.
      */
     private static final long UNREAD_SECONDS_MAX = 10;
 
@@ -77,7 +77,7 @@ final class Exchange {
     private boolean isInPool;
     private boolean isClosed;
 
-    /** {@code onEnd} runs when the whole response is written. */
+    /** Creates an exchange, which runs {@code onEnd} once it has written the whole response. */
     Exchange(
             HttpGateway gateway,
             ChannelHandlerContext context,
@@ -93,10 +93,10 @@ final class Exchange {
     }
 
     /**
-     * Translates an HTTP request into a call, and starts it.
+     * Translates an HTTP request into an API call, and starts the call.
      *
-     * @param body is charged to the memory budget for requests. After parsing, the parsed messages
-     *     are charged instead
+     * @param body the request's body, which already counts against the node's memory limit for
+     *     requests. After parsing, the parsed messages count instead
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, Attributes connection) {
@@ -142,7 +142,10 @@ final class Exchange {
         if (!isBusy && !isClosed) openCall.ifPresent(OpenCall::writeNext);
     }
 
-    /** This request's API call. Its responses count toward the memory budget until written. */
+    /**
+     * The API call made for this HTTP request. Until its responses are written to the socket, they
+     * count against the node's memory limit for unread responses.
+     */
     private final class OpenCall<A extends Message> implements LocalCall.Caller<A> {
 
         private final HttpApi.Responder<A> responder;

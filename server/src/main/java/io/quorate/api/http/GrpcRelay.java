@@ -77,8 +77,9 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Sends the server an HTTP/2 window update for these bytes. It does so in a later task, because
-     * the tunnel to the gRPC server may be in the middle of a read.
+     * Lets the gRPC server send {@code bytes} more bytes, by an HTTP/2 window update. The update is
+     * sent in a later event loop task, because the connection to the server may be in the middle of
+     * a read.
      */
     private void acknowledge(int bytes) {
         client.eventLoop()

@@ -14,8 +14,9 @@ final class UnsupportedHeaders {
             List.of("If-Unmodified-Since", "X-HTTP-Method-Override");
 
     /**
-     * Headers rejected on writes, because a value is written whole (RFC 9110, section 14.5). A read
-     * may ignore a range and return everything.
+     * Headers that are rejected on writes, because a value cannot be written in part (RFC 9110,
+     * section 14.5). Reads accept these headers, because HTTP lets a server ignore a range and
+     * return the whole value.
      */
     private static final List<String> OF_WRITES = List.of("Content-Range", "Range");
 

@@ -18,7 +18,10 @@ import java.util.function.Function;
  */
 final class FolderPage {
 
-    /** The most keys and folders on a page. Each folder costs a seek. */
+    /**
+     * The most entries on a page. An entry is a key or a folder (a common key prefix), and skipping
+     * a folder's keys costs one seek in the store.
+     */
     private static final int NAMES_MAX = 4_096;
 
     private final FolderWalk walk;
@@ -37,8 +40,10 @@ final class FolderPage {
     }
 
     /**
-     * Reads the page's keys and folders, starting at {@code start}. {@code open} opens a cursor at
-     * a given key.
+     * Reads the page's keys and folders (common key prefixes).
+     *
+     * @param start the key at which the page begins
+     * @param open opens a cursor at a given key
      */
     List<KeyValue> read(Bytes start, Function<Bytes, RangeCursor> open) {
         for (var from = walk.resumeAt(start); from.isPresent(); ) {
@@ -55,8 +60,8 @@ final class FolderPage {
     }
 
     /**
-     * Adds entries to the page, up to and including the next folder. Returns the key at which to
-     * continue, or empty if the page is full or the range has ended.
+     * Adds keys to the page until it meets a folder (a common key prefix), which it adds too.
+     * Returns the key at which to continue, or empty if the page is full or the range has ended.
      */
     private Optional<Bytes> readThroughFolder(RangeCursor cursor) {
         while (true) {

@@ -1,6 +1,7 @@
 /**
- * The services for leases and for client registrations for exactly-once writes. Both expire unless
- * the client renews them. This package must not know how a call reaches it.
+ * Two services: one for leases, and one that registers clients for exactly-once writes. Leases and
+ * registrations both expire unless the client renews them. This package must not know how a call
+ * reaches it.
  *
  * <p>Start reading at {@link io.quorate.api.lease.LeasesService}.
  */

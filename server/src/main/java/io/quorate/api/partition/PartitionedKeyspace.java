@@ -44,7 +44,7 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
                 group.value() - first.value(), partitioner.count(), partitioner.depth(), false);
     }
 
-    /** The {@code RequestContext} with which a call's request is sent on to a single partition. */
+    /** Adapts the client's {@code RequestContext} for a request to a single partition. */
     static RequestContext.Builder inPartition(RequestContext whole) {
         return whole.toBuilder().setInPartition(true).clearRevisions();
     }

@@ -35,7 +35,10 @@ import java.util.function.Predicate;
  */
 final class SplitCall<A> {
 
-    /** The call's reservation of merge memory, in MiB. It is released however the call ends. */
+    /**
+     * The memory, in MiB, that this call has reserved for merging the partitions' responses. The
+     * memory is released when the call ends, even by failure or cancellation.
+     */
     final MergeBudget.Claim memory;
 
     private final MergeBudget.Claim parts;
@@ -74,7 +77,7 @@ final class SplitCall<A> {
         onReady = action;
     }
 
-    /** Sets what runs when the call ends, however it does. */
+    /** Sets the action to run when the call ends, whether by success, failure or cancellation. */
     void onEnd(Runnable action) {
         onEnd = action;
     }

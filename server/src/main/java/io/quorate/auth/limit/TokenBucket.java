@@ -3,8 +3,9 @@ package io.quorate.auth.limit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token bucket whose balance can go negative. While the bucket has any token, a request of any
- * size passes. The next request must then wait until the debt is paid off. Not thread-safe.
+ * A token bucket whose balance can go negative. While the balance is positive, a request of any
+ * size passes, even if it takes more tokens than are left. The next request must then wait until
+ * the balance is positive again. Not thread-safe.
  */
 public final class TokenBucket {
 
@@ -19,7 +20,7 @@ public final class TokenBucket {
 
     private final double nanosPerToken;
 
-    /** The bucket counts as empty while {@code fullNanos} is more than this far in the future. */
+    /** The bucket counts as empty while it needs longer than this to refill completely. */
     private final long emptyNanos;
 
     private final long refillNanosMax;
@@ -34,7 +35,10 @@ public final class TokenBucket {
         this.fullNanos = nowNanos;
     }
 
-    /** A full bucket that holds one second's tokens. A {@code perSecond} of 0 means no limit. */
+    /**
+     * Creates a full bucket that gains {@code perSecond} tokens a second, and holds at most that
+     * many. A rate of 0 means no limit.
+     */
     static TokenBucket perSecond(long perSecond, long nowNanos) {
         double nanosPerToken = perSecond == 0 ? 0 : (double) SECOND_NANOS / perSecond;
         return new TokenBucket(nanosPerToken, SECOND_NANOS - 1, USER_REFILL_NANOS_MAX, nowNanos);

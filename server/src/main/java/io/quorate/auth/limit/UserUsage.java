@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 /** One user's current resource usage at this member. Callers synchronize on it. */
 final class UserUsage {
 
-    /** The suggested retry delay for a user with too many connections or watches. It is a guess. */
+    /**
+     * The retry delay suggested to a user who has too many connections or watches. The value is a
+     * guess, because the node cannot know when one of those will close.
+     */
     private static final long PLACE_RETRY_MILLIS = 1_000;
 
     private static final long MEMORY_RETRY_MILLIS = 20;
@@ -108,7 +111,10 @@ final class UserUsage {
                 && watches + requestBytes + responseBytes == 0;
     }
 
-    /** Adds a connection if it is new and the user has a connection limit. True if it was added. */
+    /**
+     * Records a connection, so that it counts toward the user's connection limit. Returns false if
+     * the connection is already recorded, or if the user has no such limit.
+     */
     boolean connected(InetSocketAddress connection) {
         return limits.connections() > 0 && connections.add(connection);
     }

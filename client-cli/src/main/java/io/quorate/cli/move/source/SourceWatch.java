@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /** A watch stream from etcd. gRPC's threads queue the responses for one consumer thread. */
 final class SourceWatch extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
 
-    /** Above this size of the queue, no more responses are requested. */
+    /** No more responses are requested from etcd while the queue holds more bytes than this. */
     private static final int QUEUED_BYTES_MAX = 8 << 20;
 
     private final ClientCall<WatchRequest, WatchResponse> call;

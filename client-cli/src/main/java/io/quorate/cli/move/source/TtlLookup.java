@@ -29,7 +29,7 @@ public interface TtlLookup {
         return new KeyTtl.Left(0, "");
     }
 
-    /** Turns the keys of a page into entries, each with its remaining time to live. */
+    /** Turns a page of keys into entries for an import, each with its remaining time to live. */
     default List<Entry> withTtls(List<KeyValue> page) {
         List<KeyValue> leased = page.stream().filter(kv -> kv.lease() != 0).toList();
         var leases =
