@@ -12,12 +12,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Dispatches the parts of a split call. The whole call has passed the {@link Dispatcher}, so a part
- * is only routed. It is not authenticated, audited or counted again. Runs on the event loop.
+ * Routes the parts of a split call. A split call is a client call that the server divides into one
+ * inner call (a part) per partition. The {@link Dispatcher} has already authenticated, audited and
+ * counted the client's call, so those steps are not repeated for the parts. Runs on the event loop.
  */
 public record PartDispatcher(Router router, Forwarder forwarder) {
 
-    /** The handler that serves or forwards one request in one group. */
+    /**
+     * Returns a handler that routes {@code request} to {@code group}. The handler serves the
+     * request on this node, or forwards the request to another node.
+     */
     public <Q, A> ServerCallHandler<Q, A> handler(
             GroupId group, MethodDescriptor<Q, A> method, Q request) {
         return (call, headers) -> {

@@ -18,9 +18,10 @@ sealed interface Credential {
     record Invalid() implements Credential {}
 
     /**
-     * A verified certificate naming a user. If that user is unknown, the caller is anonymous. But
-     * if any user has a home keyspace (its own default keyspace), a certificate of an unknown user
-     * is refused, so that a wrong certificate cannot send requests to the wrong keyspace.
+     * A verified client certificate that names a user. If no such user exists, the caller is
+     * normally anonymous. The exception is a cluster in which some user has a home keyspace (a
+     * default keyspace for that user's calls). There the certificate is refused, so that a client
+     * with the wrong certificate does not end up in the wrong keyspace.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 

@@ -26,14 +26,16 @@ final class Retention {
     private final List<Entry> own;
 
     /**
-     * The manifests that record a rollback of the cluster's disks. Their {@code forks} list the
-     * earlier backups that hold writes which the rollback lost.
+     * The backup manifests that record a rollback of the cluster's disks to an older state. The
+     * {@code forks} field of each manifest lists the earlier backups that hold writes lost in the
+     * rollback.
      */
     private final List<BackupManifest> afterForks;
 
     /**
-     * @param cluster the cluster's histories (timelines) and its current revision, which must not
-     *     be lower than the revision of the cluster's newest backup
+     * @param cluster the cluster's past and current timelines (histories), and its current
+     *     revision. That revision must not be lower than the revision of the cluster's newest
+     *     backup
      * @param entries the backups and the leftovers of failed uploads, oldest first
      */
     Retention(Lineage cluster, List<Entry> entries) {
@@ -86,15 +88,17 @@ final class Retention {
      * Whether a backup was saved by this cluster before a failover. Such a backup counts as the
      * cluster's own, so {@code --keep} can delete it.
      *
-     * <p>A failover is a standby's promotion, a recovery, or the loss of a group or of replicas.
-     * Each failover begins a new history (timeline). A backup of an old history qualifies only if:
+     * <p>A failover is a standby's promotion, a recovery from a lost majority, or the loss of a
+     * group or of replicas. Each failover begins a new timeline, which the code calls a history. A
+     * backup of an old timeline qualifies only if:
      *
      * <ul>
-     *   <li>Every later history began with a failover.
-     *   <li>The backup is not the last backup of its history. That last backup is kept, because it
-     *       may hold writes that the failover lost.
-     *   <li>No backup of the old history is newer than the first backup of the current history. A
-     *       newer backup would show that the old history still runs, as a separate cluster.
+     *   <li>Every later timeline began with a failover, and not, for example, with a restore.
+     *   <li>The backup is not the last backup of its timeline. That last backup is kept, because it
+     *       might hold writes that the failover lost.
+     *   <li>No backup of the old timeline is newer than the first backup of the current timeline. A
+     *       newer backup would show that the old timeline still runs, as a separate cluster.
+     *   <li>The backup holds no writes that were lost in a rollback of the cluster's disks.
      * </ul>
      */
     private boolean isBeforeFailover(Entry entry) {
@@ -147,11 +151,13 @@ final class Retention {
     }
 
     /**
-     * Finds the earlier backups of the current history (timeline) that hold writes which the
-     * cluster lost when its disks were rolled back. Right after the rollback, such a backup has a
-     * higher revision than the cluster. New writes soon raise the cluster's revision and hide that
-     * sign. So the result also includes the backups that earlier manifests have recorded for this
-     * reason.
+     * Finds the backups that hold writes which the cluster lost when its disks were rolled back to
+     * an older state. Considers only backups of the cluster's current timeline (history).
+     *
+     * <p>Right after a rollback, such a backup can be recognized by a revision higher than the
+     * cluster's. But new writes soon raise the cluster's revision past the backup's. So each new
+     * manifest records the backups that were found, and the result also includes the backups that
+     * earlier manifests have recorded.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =

@@ -24,8 +24,9 @@ import java.util.concurrent.FutureTask;
  * leaves this check to kvd, because only kvd can read the store's files. The server's
  * {@code BackupChecker} documents the format of kvd's report.
  *
- * @param revision the backup's revision in the first consensus group
- * @param members the saved cluster's members; empty unless the backup has every member's address
+ * @param revision the backup's revision in the consensus group that stores the default keyspace
+ * @param members the members of the cluster that was backed up; empty unless the backup has every
+ *     member's address
  */
 record TrialRestore(
         long revision,
@@ -34,14 +35,19 @@ record TrialRestore(
         List<Member> members,
         List<String> warnings) {
 
-    /** A member of the saved cluster, or of the new one. Its zone and site may be empty. */
+    /**
+     * A member of the cluster that was backed up, or of the cluster to be restored. The zone and
+     * site are empty strings if the member has none.
+     */
     record Member(String id, Address peer, boolean isLearner, String zone, String site) {}
 
     private static final int KVD_USAGE = 2;
 
     /**
-     * @param name the backup's name in messages to the user
-     * @param flags the flags of kvd that the real restore will have
+     * Runs {@code kvd check-backup} on a backup, and returns the result.
+     *
+     * @param name what to call the backup in messages to the user
+     * @param flags the kvd flags that will be used for the real restore
      * @throws BackupError if kvd refuses the backup, or cannot complete the check
      */
     static TrialRestore run(

@@ -15,7 +15,10 @@ import java.util.SplittableRandom;
 /** Sends benchmark requests to Quorate, using the Java client's callback API. */
 public final class KvTarget {
 
-    /** How many random values the puts use: enough that compression gains nothing from repeats. */
+    /**
+     * How many different random values the puts cycle through. With too few values, the store could
+     * compress the repeated data.
+     */
     private static final int VALUES = 64;
 
     private static final byte[] KEY_OF_ZERO = "bench/000000000".getBytes(StandardCharsets.US_ASCII);
@@ -25,8 +28,10 @@ public final class KvTarget {
     private final Bytes[] values;
 
     /**
-     * A benchmark target that spreads its keys evenly over keyspaces. The keyspaces' clients must
-     * all be derived from one client, so that one thread completes all requests.
+     * Creates a benchmark target that spreads its keys evenly over keyspaces.
+     *
+     * @param keyspaces one client per keyspace. All must be derived from the same {@code KvClient},
+     *     so that the callbacks of all requests run on one thread
      */
     public KvTarget(List<KvClient> keyspaces, int valueBytes) {
         this.keyspaces = List.copyOf(keyspaces);
@@ -35,9 +40,12 @@ public final class KvTarget {
     }
 
     /**
-     * Makes every put to one keyspace read its key first, to get a causal context. Without the
-     * context, each put would add another sibling (concurrent value) to the key. {@code keyspace}
-     * is the index of a keyspace that keeps siblings.
+     * Makes every put to the given keyspace first read its key, to get a causal context (a record
+     * of the values that the put replaces). Without the context, each put would add another sibling
+     * (concurrent value) to the key.
+     *
+     * @param keyspace an index into this target's list of keyspaces. That keyspace must be one that
+     *     keeps siblings
      */
     public void readBeforePuts(int keyspace) {
         withSiblings.set(keyspace);
@@ -48,7 +56,10 @@ public final class KvTarget {
         return new String(keyBytes(n), StandardCharsets.US_ASCII);
     }
 
-    /** Builds the key for each request, because ten million cached keys take too much memory. */
+    /**
+     * Builds the key with the number {@code n}. Keys are built anew for each request, because a
+     * cache of ten million keys would take too much memory.
+     */
     private static byte[] keyBytes(long n) {
         byte[] key = KEY_OF_ZERO.clone();
         long left = n;

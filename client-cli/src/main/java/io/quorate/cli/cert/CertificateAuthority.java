@@ -86,7 +86,10 @@ record CertificateAuthority(Credential own) {
         return X500Name.getInstance(own.certificate().getSubjectX500Principal().getEncoded());
     }
 
-    /** The key usages. A node is both server and client, since it also dials other members. */
+    /**
+     * The certificate's extended key usages. A node's certificate is for both TLS server and TLS
+     * client, because a node also connects to other members.
+     */
     private static ExtendedKeyUsage purposes(Subject subject) {
         KeyPurposeId[] both = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
         return switch (subject) {

@@ -23,7 +23,10 @@ record AlterationWait(Subcommand command, KvClient client) {
         return keyspace.ring().flatMap(Ring::target).isPresent();
     }
 
-    /** Polls until the alteration ends or the command is interrupted. Returns the latest state. */
+    /**
+     * Polls until the change of the keyspace's replicas or quorums has ended, or the command is
+     * interrupted. Returns the keyspace's latest state.
+     */
     KeyspaceResult until(KeyspaceResult begun) {
         KeyspaceResult latest = begun;
         List<String> awaited = List.of();
@@ -49,7 +52,10 @@ record AlterationWait(Subcommand command, KvClient client) {
         command.streams().error(where + ": another change has replaced this one.");
     }
 
-    /** Refetches the keyspace. Keeps the known state if a lagging member returns an older one. */
+    /**
+     * Fetches the keyspace's state again. Returns {@code known} instead if the member that answers
+     * is lagging and has an older state, or if the request fails temporarily.
+     */
     private KeyspaceResult newer(KeyspaceResult known) {
         try {
             KeyspaceResult shown = client.keyspaces().describe(known.keyspace().name());

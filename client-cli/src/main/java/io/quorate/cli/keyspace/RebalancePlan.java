@@ -18,7 +18,7 @@ import java.util.TreeSet;
  */
 final class RebalancePlan {
 
-    /** The replicas of one keyspace, before and after. */
+    /** The members that hold one keyspace's replicas, before and after the rebalancing. */
     record Move(Keyspace keyspace, List<String> from, List<String> to) {}
 
     private final Map<String, String> zones;
@@ -41,8 +41,9 @@ final class RebalancePlan {
             replicas.forEach(member -> plan.copies.merge(member, 1, Integer::sum));
         }
         while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
-            // This terminates: each move improves the spread over the zones, or else keeps that
-            // spread and evens out the number of replicas per member.
+            // This loop ends, because every move makes progress. A move either spreads a keyspace
+            // better over the zones, or evens out the members' replica counts without changing that
+            // spread.
         }
         List<Move> moves = new ArrayList<>();
         placed.forEach((ring, to) -> moves.add(new Move(ring, replicas(ring), List.copyOf(to))));
@@ -55,8 +56,10 @@ final class RebalancePlan {
 
     /**
      * Moves one replica, preferably from the member with the most replicas to the member with the
-     * fewest. With {@code isForZones} the move must improve the spread over the zones; otherwise
-     * the move must even out the members' replica counts. Returns false if there is no such move.
+     * fewest. Returns false if no move would help.
+     *
+     * @param isForZones if true, the move must spread a keyspace better over the zones. If false,
+     *     the move must even out the members' replica counts
      */
     private boolean moveOne(Collection<SortedSet<String>> rings, boolean isForZones) {
         List<String> emptiestFirst =

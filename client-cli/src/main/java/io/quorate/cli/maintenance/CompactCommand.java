@@ -76,10 +76,12 @@ public final class CompactCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * The client for the default keyspace's group, used when the command line has no {@code
-     * --keyspace}. Throws a usage error if the environment or kvctl's contexts file selects a
-     * keyspace in another group. It is then unclear which group the user wants to compact, and a
-     * compaction cannot be undone.
+     * Returns a client for the consensus group of the default keyspace. Used when the command line
+     * has no {@code --keyspace}.
+     *
+     * <p>Throws a usage error if an environment variable or kvctl's contexts file selects a
+     * keyspace in another group. The user could then mean either group, and a compaction cannot be
+     * undone.
      */
     private KvClient inFirstGroup(KvClient client) {
         String keyspace = globals().keyspace();

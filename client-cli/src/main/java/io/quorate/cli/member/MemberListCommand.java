@@ -166,7 +166,10 @@ final class MemberListCommand extends Subcommand {
         return peer.incarnation() == 0 ? "?" : HexFormat.of().toHexDigits(peer.incarnation());
     }
 
-    /** A note below the table if there is no leader or a change is under way; otherwise empty. */
+    /**
+     * The note to print below the table of members. It says that no leader is known, or that a
+     * membership change is under way. Empty if neither is the case.
+     */
     private static String note(MemberStatus best) {
         if (!isLeader(best)) {
             return "No leader is known: this is what " + best.header().node() + " knows.";

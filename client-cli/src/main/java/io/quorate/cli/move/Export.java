@@ -41,7 +41,10 @@ final class Export implements AutoCloseable {
     /** Whether the client uses eventual consistency, so that the export works without a leader. */
     private final boolean isStale;
 
-    /** The partitions that the export spans; empty if one group holds its keys. */
+    /**
+     * How the keyspace is partitioned, if the export spans several partitions. Empty if the
+     * keyspace is not partitioned, or all exported keys are in one partition.
+     */
     private final Optional<Partitioning> partitions;
 
     private final KeyspaceHistory history;
@@ -83,9 +86,9 @@ final class Export implements AutoCloseable {
                         : state.map(keyspaceState ->
                                         latest.keyspaces().holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the current revision again. 'hold' keeps old revisions from being compacted, but
-        // only from the moment it was acquired. The revision that was read earlier may not be
-        // protected.
+        // Read the current revision again. The history hold acquired above protects revisions from
+        // compaction, but only from now on. The revision that was read before the hold might be
+        // unprotected.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -141,11 +144,12 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // An export without a single revision cannot check the partial file's last key against the
-        // cluster. Such an export relies on the timeline in the file's header, compared above, to
-        // show that the cluster has lost no data since. Files of older releases record no timeline.
-        // Resume such a file only if the cluster has never had a restore, promotion or recovery
-        // (epoch 0).
+        // An export of a quorum keyspace or of several partitions has no single revision, so the
+        // partial file's last key cannot be checked against the cluster. Instead, the unchanged
+        // timeline id in the file's header (compared above) shows that the cluster has lost no data
+        // since. Files of older releases have no timeline id. Resume those files only at epoch 0,
+        // which means that the cluster has never had a restore, standby promotion or disaster
+        // recovery.
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
@@ -189,8 +193,8 @@ final class Export implements AutoCloseable {
 
     /**
      * Throws if the keyspace was deleted and recreated during an export with eventual consistency.
-     * The check compares the numbers of the keyspace's replica groups, because a recreated keyspace
-     * gets new group numbers. Also throws if a restore, promotion or recovery may have lost keys.
+     * A recreated keyspace is stored in replica groups with new ids, so the check compares those
+     * ids. Also throws if a restore, standby promotion or disaster recovery might have lost keys.
      */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));
@@ -202,7 +206,10 @@ final class Export implements AutoCloseable {
         history.requireContinuedBy(now, "export");
     }
 
-    /** Copies the keys after {@code lastKey}, all at one revision if the export has one. */
+    /**
+     * Copies the keys after {@code lastKey}. If {@link #hasRevision} is true, reads all keys at the
+     * export's revision.
+     */
     private void copyAfter(Bytes lastKey, ExportWriter lines) throws IOException {
         KvClient reader = hasRevision() ? KeyCursor.atRevision(latest, head.revision()) : client;
         Function<List<KeyValue>, List<Entry>> toEntries =
@@ -245,7 +252,7 @@ final class Export implements AutoCloseable {
         hold.ifPresent(HistoryHold::close);
     }
 
-    /** Asks each partition for the leases of its keys. */
+    /** Adds TTLs to a page of keys from several partitions, by asking each key's partition. */
     private List<Entry> withTtlsOfPartitions(List<KeyValue> page) {
         return page.stream()
                 .collect(Collectors.groupingBy(kv -> partitions.orElseThrow().of(kv.key())))

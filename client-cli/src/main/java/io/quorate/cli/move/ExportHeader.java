@@ -13,8 +13,9 @@ import java.util.OptionalLong;
  * The first line of an export file. It records where the keys came from: the cluster, the keyspace,
  * the partition and key prefix that were exported, and the revision.
  *
- * @param history identifies the keyspace's timeline (not its MVCC history). A restore, recovery or
- *     wipe of the cluster starts a new timeline. Empty if a release before 0.5.0 wrote the file.
+ * @param history identifies the keyspace's timeline (not its MVCC history). A restore, disaster
+ *     recovery or wipe of the cluster starts a new timeline. Empty if a release before 0.5.0 wrote
+ *     the file.
  * @param partitions how many partitions the keyspace has; 0 if the keyspace is not partitioned, or
  *     if a release before 0.5.0 wrote the file
  * @param partition the number of the exported partition, if the export covers only one

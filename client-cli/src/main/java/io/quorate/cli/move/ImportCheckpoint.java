@@ -21,19 +21,22 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The file that records an import's progress. The file may lag behind the import, but never counts
+ * The file that records an import's progress. The file can lag behind the import, but never counts
  * a key that has not been stored.
  *
  * @param task identifies the import by its source, target and options; another import cannot use
  *     the file
- * @param history identifies the target keyspace's timeline. A restore or recovery starts a new
- *     timeline and may lose imported keys, so a file from another timeline is rejected
+ * @param history identifies the target keyspace's timeline. A restore or disaster recovery starts a
+ *     new timeline, which might lack keys that were already imported. So a file from another
+ *     timeline is rejected
  */
 record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
 
     /**
      * Loads the checkpoint's counts into {@code stats}, and returns the source revision that the
      * import was reading. Returns empty if no checkpoint has been saved yet.
+     *
+     * @param exists tests whether a key exists in the target keyspace
      */
     OptionalLong restore(ImportStats stats, Predicate<Bytes> exists) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();

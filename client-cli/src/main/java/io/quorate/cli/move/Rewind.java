@@ -114,8 +114,9 @@ final class Rewind {
     }
 
     /**
-     * Plans a write for each key that differs between the two revisions: in {@code growing} if the
-     * write needs more space, else in {@code freeing}. A dry run only reports the key.
+     * Plans a write for each key that differs between the two revisions. A write that makes the
+     * keyspace larger goes into the plan {@code growing}, and any other write into {@code freeing}.
+     * In a dry run, and for a leased key, the key is reported and no write is planned.
      */
     private void compare(RewindPlan freeing, RewindPlan growing) throws IOException {
         try (var then = keysAt(span.to());

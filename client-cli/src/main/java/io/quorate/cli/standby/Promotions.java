@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 /** Code shared by {@code kvctl standby promote} and {@code kvctl placement recover}. */
 final class Promotions {
 
-    /** The time allowed for a change of the primary site, in addition to {@code --timeout}. */
+    /**
+     * How long a standby promotion or disaster recovery is allowed to take, in addition to
+     * {@code --timeout}.
+     */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -41,7 +44,8 @@ final class Promotions {
 
     /**
      * Makes a request, and returns empty on any error except PERMISSION_DENIED. Errors are expected
-     * during a promotion or recovery, because members restart and then reject older auth tokens.
+     * during a standby promotion or disaster recovery, because members restart and then reject
+     * older auth tokens.
      */
     private static <T> Optional<T> answerOf(Supplier<T> ask) {
         try {
@@ -54,9 +58,11 @@ final class Promotions {
 
     /**
      * Runs {@code call} to test whether a member still accepts the client's auth token. Returns
-     * false if the token is rejected, and throws any other error. A token issued while the cluster
-     * had no leader is valid only until the issuing member restarts. After that, retrying with the
-     * token is pointless.
+     * false if the token is rejected, and throws any other error.
+     *
+     * <p>The test is needed because a token issued while the cluster had no leader is valid only
+     * until the issuing member restarts. Once that member has restarted, retrying with the token is
+     * pointless.
      */
     static boolean acceptsToken(Runnable call) {
         try {
@@ -132,9 +138,9 @@ final class Promotions {
     }
 
     /**
-     * Handles a failed promotion or recovery. Rethrows the error if the attempt certainly changed
-     * nothing. Otherwise tells the user to repeat the command, because members may be left frozen
-     * (accepting no log entries), and returns the exit code.
+     * Handles a failed standby promotion or disaster recovery. If the attempt certainly changed
+     * nothing, rethrows the error. Otherwise the attempt might have left members frozen (accepting
+     * no log entries), so this method tells the user to repeat the command. Returns the exit code.
      */
     static int interrupted(Subcommand command, String name, KvException why) {
         if (hasChangedNothing(why)) throw why;

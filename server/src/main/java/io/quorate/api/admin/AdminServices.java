@@ -115,8 +115,8 @@ public final class AdminServices {
     }
 
     /**
-     * The check that members use TLS among themselves, which must pass before authentication is
-     * turned on.
+     * Returns the check that the members use TLS among themselves. Authentication can be turned on
+     * only if this check passes.
      */
     public PeerPortCheck peerPorts() {
         return peerPorts;
@@ -130,7 +130,10 @@ public final class AdminServices {
         return status.clientAddresses(keyspace);
     }
 
-    /** Call this when the group or the node stops. */
+    /**
+     * Tells the services that this node no longer serves their consensus group. Call this when the
+     * group or the whole node stops.
+     */
     public void stop() {
         maintenance.retire();
         names.ended();

@@ -34,12 +34,18 @@ final class ClusterSurveyor {
     /** The timeout for a peer's response. A peer that takes longer counts as down. */
     private static final long RESPONSE_MILLIS_MAX = 2_000;
 
-    /** How long a member may take to apply what was committed when the survey began. */
+    /**
+     * How long a survey waits for lagging members to apply the log entries that were committed when
+     * the survey began.
+     */
     private static final long CATCH_UP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final long ROUND_MILLIS = 100;
 
-    /** The most concurrent surveys: few, as each polls every peer and only operators need them. */
+    /**
+     * The limit on concurrent surveys. It is low because each survey polls every peer, and only
+     * operators' commands need surveys.
+     */
     private static final int OPEN_MAX = 8;
 
     private final ServiceContext node;
@@ -56,9 +62,10 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Polls this node and its peers, and passes the survey to {@code then}, unless the call was
-     * canceled. Throws a gRPC error if too many surveys are in progress. A gRPC error from {@code
-     * then} fails the call.
+     * Polls this node and its peers, and passes the resulting survey to {@code then}. Skips
+     * {@code then} if the client has canceled the call. If {@code then} throws a gRPC error, the
+     * call fails with that error. This method itself throws a gRPC error if too many surveys are in
+     * progress.
      */
     void survey(StreamObserver<?> call, Consumer<ClusterSurvey> then) {
         if (open >= OPEN_MAX) throw failures.of(new Failure.Overloaded("checks of the members"));
@@ -99,7 +106,10 @@ final class ClusterSurveyor {
         return older;
     }
 
-    /** Polls nodes. A response does not count if a different node answered at a peer's address. */
+    /**
+     * Asks each of {@code nodes} for the status of its groups, and passes the responses to
+     * {@code then}. Ignores a response if its sender is not the node expected at that address.
+     */
     private void round(Set<NodeId> nodes, Consumer<Map<NodeId, ListGroupsResponse>> then) {
         Map<NodeId, ListGroupsResponse> responses = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> calls = new ArrayList<>();

@@ -16,12 +16,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What the services need to know about all groups of this node. Use it on the event loop.
+ * What the gRPC services need to know about all replica groups of this node. Use it on the event
+ * loop.
  *
- * @param groups the consensus groups that this node holds, ascending
- * @param rings the rings (replicas of quorum keyspaces) that this node holds, ascending
- * @param haveSyncedMembers whether every group has completed the last change of the members
- * @param problems this node's problems, such as a full disk, as phrases to print after its name
+ * @param groups the consensus groups that this node holds, in order of group id
+ * @param rings this node's replicas of quorum keyspaces, in order of group id
+ * @param haveSyncedMembers tests whether the consensus groups that run on every member have all
+ *     adopted the given membership of the cluster
+ * @param problems this node's problems, such as a full disk, as phrases to print after the node's
+ *     name
  * @param takesPlainPeers whether this node's peer port accepts connections without TLS from other
  *     machines
  */

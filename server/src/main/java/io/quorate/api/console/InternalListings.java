@@ -47,7 +47,8 @@ public record InternalListings(InternalClient client) {
     private static final int SEARCHED_KEYS_MAX = 1_000;
 
     /**
-     * Lists, as JSON, up to {@link #LEASES_MAX} leases of a keyspace's group that the user may see.
+     * Lists leases as JSON: up to {@link #LEASES_MAX} from the consensus group that stores the
+     * keyspace. Includes only leases that the user is allowed to see.
      */
     public CompletionStage<String> leases(String keyspace, ReadLevel level) {
         var request =

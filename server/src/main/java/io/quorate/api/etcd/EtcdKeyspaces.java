@@ -50,9 +50,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Whether the call certainly uses the default keyspace, whoever its user is. That is so if the
-     * call names no keyspace, and no user has a home keyspace. A user's home keyspace serves those
-     * of the user's etcd calls that name no keyspace.
+     * Whether the call is certain to use the default keyspace, so that its user need not be looked
+     * up. A call that names no keyspace goes to its user's home keyspace, if the user has one. So
+     * this method returns true only if the call names no keyspace and no user has a home keyspace.
      */
     boolean isOfDefault(EtcdCaller caller) {
         return caller.named().isEmpty() && !access.hasHomes();
@@ -61,10 +61,12 @@ final class EtcdKeyspaces {
     /**
      * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for that keyspace.
      *
-     * <p>For a stream with the require-leader header, also waits for a leader to be elected, and
-     * fails with "no leader" if that takes too long. For a stream that is forwarded to another
-     * member, this wait is the only source of that error. If the other member reports "no leader",
-     * {@link ResumableStream} substitutes an error that makes the client reopen the stream.
+     * <p>For a stream with the require-leader header, this method also waits for a leader to be
+     * elected, and fails with "no leader" if that takes too long.
+     *
+     * <p>The client of a stream that is forwarded to another member can get "no leader" only from
+     * this wait. If the other member reports "no leader", {@link ResumableStream} replaces that
+     * error with an error that makes the client reopen the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -81,9 +83,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Selects the caller's keyspace, and retries while the consensus group that stores the users
-     * has no leader. That leader is needed to confirm the caller's permissions, but an election in
-     * its group must not end a stream.
+     * Selects the caller's keyspace, and retries during a leader election in the consensus group
+     * that stores the users. The caller's permissions cannot be confirmed without that group's
+     * leader. The retries keep such an election from ending the caller's stream.
      */
     private CompletableFuture<SelectedKeyspace> selectDespiteElection(
             EtcdCaller caller, long startNanos) {
@@ -157,9 +159,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * The keyspace that a health check asks about. On a port dedicated to one keyspace, anybody can
-     * make a health check without a credential. So the "not found" error does not reveal the
-     * keyspace's name.
+     * The keyspace that a health check asks about. On a port dedicated to one keyspace, a health
+     * check needs no credential. The "not found" error therefore omits the keyspace's name, which
+     * unauthenticated callers must not learn.
      */
     CompletableFuture<SelectedKeyspace> ofHealthCheck(EtcdCaller caller) {
         if (caller.portKeyspace().isEmpty()) return select(caller);

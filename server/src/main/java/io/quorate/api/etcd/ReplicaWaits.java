@@ -47,12 +47,14 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Waits until this node has applied a committed write's revision. The result is false if the
-     * wait fails, as during an election or when this node lags. The write stays committed.
+     * Waits until this node has applied the committed write that has the given revision. Yields
+     * false if the wait fails, for example during an election or when this node lags. A failed wait
+     * does not undo the write.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
         // Do not wait if this node has no replica, or its replica has stopped serving. The client's
-        // next calls are then forwarded, and only a serializable read may miss the write.
+        // next calls are then forwarded to another member. Of those calls, only a serializable
+        // (possibly stale) read could miss the write.
         if (node().revision() >= revision || !node().isLocal() || !node().group().serves())
             return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
@@ -64,22 +66,25 @@ record ReplicaWaits(EtcdCall call) {
         return isApplied;
     }
 
-    /** Whether this member may serve keys to the client without waiting. */
+    /** Whether this member is ready to serve a call that reads or writes keys, with no wait. */
     boolean isAdmittedNow() {
         return node().availability().isServing() && node().revision() > 0;
     }
 
     /**
-     * Completes when this member may serve keys to the client. After a start, the member's replica
-     * first has to catch up. A member without a replica does not wait, because the keys come from
-     * another member.
+     * Completes when this member is ready to serve a call that reads or writes keys. A member that
+     * has just started must first let its replica catch up. A member without a replica does not
+     * wait, because it forwards the call to another member.
      */
     CompletableFuture<Void> isAdmitted() {
         if (!node().isLocal() || isAdmittedNow()) return completedFuture(null);
         return node().availability().admit().thenCompose(_ -> hasRevision());
     }
 
-    /** Like {@link #isAdmitted}, for a read that needs no leader. */
+    /**
+     * Completes when this member is ready to serve a read that needs no leader. Other calls wait
+     * with {@link #isAdmitted}.
+     */
     CompletableFuture<Void> isAdmittedLocally() {
         if (isAdmittedNow()) return completedFuture(null);
         return node().availability().admitLocal().thenCompose(_ -> hasRevision());
@@ -87,9 +92,12 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
-     * "no revision". If the store is still at revision 0, this method advances it: in the default
-     * consensus group with a write that changes nothing, and in other groups with a SkipRevisions
-     * call. SkipRevisions is denied to a caller who may only read, and the revision then stays 0.
+     * "no revision".
+     *
+     * <p>If the store is still at revision 0, this method advances the revision. In the default
+     * keyspace's consensus group, it makes a write that changes nothing. In other groups, it calls
+     * the SkipRevisions RPC. That RPC is denied to a user with only read permission. The future
+     * then completes anyway, and the revision stays 0.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);
@@ -106,7 +114,8 @@ record ReplicaWaits(EtcdCall call) {
             return EtcdErrors.recover(skipped, ErrorReason.PERMISSION_DENIED, call::header)
                     .thenAccept(_ -> {});
         }
-        // A no-op write that creates revision 1: it removes a key limit that was never set.
+        // Create revision 1 with a write that changes nothing: remove the default keyspace's limit
+        // on the number of keys, which was never set.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return call.ask(KeyspacesGrpc.getAlterMethod(), noChange.build())
@@ -115,7 +124,8 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Repeats {@code wait} until it yields true. Fails with {@code tooLate} if the call gives up.
+     * Repeats {@code wait} until it yields true. Fails with the error {@code tooLate} if retrying
+     * has to stop first, for example because the etcd call has ended or run out of time.
      */
     private CompletableFuture<Void> await(
             Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate) {

@@ -25,8 +25,9 @@ final class TxnParser {
     }
 
     /**
-     * @param listMax the limit on the length of this transaction's compare, success and failure
-     *     lists. As in etcd, a nested transaction gets this limit minus the longest of the three
+     * @param listMax the maximum length of each of this transaction's three lists: compare, success
+     *     and failure. As in etcd, the limit for a nested transaction is {@code listMax} minus the
+     *     length of the longest of these lists
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();

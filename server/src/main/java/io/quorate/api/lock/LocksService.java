@@ -53,7 +53,7 @@ public record LocksService(
         GroupContext group, WatchHub hub, LongSupplier clock, Predicate<NodeId> isRemoved)
         implements LocksGrpc.AsyncService, ElectionsGrpc.AsyncService {
 
-    /** Runs a task on the loop. Any thread may call this. */
+    /** Runs a task on the event loop. Any thread may call this. */
     void onLoop(StreamObserver<?> call, Runnable what) {
         group.read(ReplicaInput.ReadLevel.EVENTUAL, call, (_, _) -> what.run());
     }

@@ -39,7 +39,7 @@ final class OldClientCalls {
      */
     private static final long RETRY_MILLIS = 25;
 
-    /** The groups that are known to be past revision 0, by their numbers. */
+    /** A set of group ids: the partitions whose revision is known to be above 0. */
     private final BitSet withRevision = new BitSet();
 
     /**
@@ -78,12 +78,14 @@ final class OldClientCalls {
     }
 
     /**
-     * Serves a get so that its response has a revision above 0, because an old kvctl takes revision
-     * 0 to mean an empty keyspace. If the partition was never written, this method advances it to
-     * revision 1, and repeats the get. The request to advance has no effect if a write comes first.
+     * Serves a get so that the response has a revision above 0, because an old kvctl takes revision
+     * 0 to mean an empty keyspace. If the partition was never written, this method advances the
+     * partition to revision 1, and repeats the get. If a write reaches the partition first, the
+     * attempt to advance the revision does nothing.
      *
-     * <p>Merely putting revision 1 in the response would not do. The first write would then also
-     * get revision 1, and a watch that starts after the reported revision would miss that write.
+     * <p>Reporting revision 1 without advancing the partition would be wrong. The partition's first
+     * write would then also get revision 1, and a watch that starts after the reported revision
+     * would miss that write.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
         var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();

@@ -141,8 +141,9 @@ public final class RingKvService implements BindableService {
     }
 
     /**
-     * Submits a request to the quorum keyspace, and responds to the call. The request counts toward
-     * the memory budget until the keyspace replies, even if the client has disconnected.
+     * Submits a request to the quorum keyspace, and sends the result to the client. The request's
+     * bytes count toward the node's memory limit for requests until the keyspace replies, even if
+     * the client has disconnected.
      */
     private <R extends RingReply, A> void submit(
             RingRequest asked, Class<R> success, StreamObserver<A> call, Function<R, A> response) {

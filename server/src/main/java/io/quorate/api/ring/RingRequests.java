@@ -29,11 +29,11 @@ public final class RingRequests {
     private RingRequests() {}
 
     /**
-     * Builds the ring (replicas and quorum settings) of a new quorum keyspace.
+     * Chooses the replicas and quorum settings (together called the ring) of a new quorum keyspace.
      *
-     * @param hosts the members that may get a replica
-     * @param requireNewVersion called with the name of each requested feature that needs cluster
-     *     version 7; throws if the cluster is older
+     * @param hosts the members that can hold a replica
+     * @param requireNewVersion a check that throws if the cluster's version is below 7. It is
+     *     called with the name of each requested feature that needs version 7
      */
     public static Route newRoute(
             CreateKeyspaceRequest request,
@@ -77,7 +77,11 @@ public final class RingRequests {
         };
     }
 
-    /** Whether a request changes a keyspace's ring (N, R, W or replicas), not just its limits. */
+    /**
+     * Whether a request changes a quorum keyspace's replication: the number of replicas, the
+     * members that hold them, or the read or write quorum. False if only the keyspace's limits
+     * change.
+     */
     public static boolean altersRing(AlterKeyspaceRequest request) {
         return request.hasCopies()
                 || request.hasR()
@@ -154,8 +158,8 @@ public final class RingRequests {
     }
 
     /**
-     * Chooses the replicas, keeping as many current ones as possible and spreading them over the
-     * zones. Members that are up come first.
+     * Chooses the members that will hold a quorum keyspace's replicas. Keeps as many of the current
+     * replicas as possible, and spreads the replicas over the zones. Prefers members that are up.
      */
     private static List<NodeId> chosen(
             Ring ring,

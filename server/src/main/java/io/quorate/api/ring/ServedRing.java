@@ -73,8 +73,8 @@ public record ServedRing(
     }
 
     /**
-     * The cluster's current epoch. It rises at each restore or disaster failover, so it may change
-     * while this ring exists.
+     * The cluster's current epoch: a counter that rises at each restore or disaster failover. So
+     * the epoch can change while this node serves the keyspace.
      */
     public long epoch() {
         return epochs.getAsLong();

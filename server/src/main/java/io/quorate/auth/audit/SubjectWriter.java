@@ -195,7 +195,10 @@ final class SubjectWriter {
         else json.writeBinaryField(name + "_base64", bytes.toByteArray());
     }
 
-    /** Charges bytes to the line's budget, and returns how many of them may be written. */
+    /**
+     * Counts {@code wanted} bytes toward the audit line's size limit, and returns how many of those
+     * bytes fit within the limit.
+     */
     private int take(int wanted) {
         int granted = Math.clamp(bytesLeft, 0, wanted);
         bytesLeft -= wanted;

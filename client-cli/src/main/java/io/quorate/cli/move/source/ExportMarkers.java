@@ -35,7 +35,10 @@ public final class ExportMarkers {
     private static final String ON_PURPOSE =
             "; to import it as it is, remove the lines that have the field 'export'";
 
-    /** Identifies a partitioned keyspace for which the dump contains single-partition exports. */
+    /**
+     * Identifies a partitioned keyspace. Used to track which of the keyspace's partitions are in
+     * the dump, when the partitions were exported one by one.
+     */
     private record Partitioned(String cluster, String name, long id, long partitions) {}
 
     private final Map<Partitioned, SortedSet<Long>> partitionsHeld = new LinkedHashMap<>();

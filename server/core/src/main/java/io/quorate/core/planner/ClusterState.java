@@ -13,13 +13,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * A snapshot of the cluster's state, which is the planner's input.
+ * A snapshot of the cluster's state. It is the input of the planner, which decides where replicas
+ * go.
  *
- * @param members the cluster's membership, which is that of its metadata group (group 1)
+ * @param members the cluster's membership, as stored in the consensus group that holds the
+ *     cluster's metadata (group 1)
  * @param nodes the state of each member
- * @param groups the placed groups (consensus groups that run on only some members) that have a
- *     leader
- * @param ringBytes the size of the largest replica of each ring (leaderless keyspace)
+ * @param groups the consensus groups that run on only some of the members ("placed" groups). A
+ *     group without a leader is left out
+ * @param ringBytes for each quorum (leaderless) keyspace, the size of its largest replica
  */
 public record ClusterState(
         Directory directory,
