@@ -56,8 +56,8 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // This I/O error came from a file, not from standard output, which can still be
-                // flushed.
+                // Flushing is safe, because this I/O error came from a file and not from standard
+                // output.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

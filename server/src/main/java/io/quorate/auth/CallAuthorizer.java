@@ -50,9 +50,9 @@ public final class CallAuthorizer {
          * check. Before the call proceeds, this node catches up with the leader, in case the
          * permission was just granted.
          *
-         * <p>Two kinds of request get this verdict. One is a pipeline's batch, whose operations are
-         * each checked later. The other is an exactly-once write, which may be the retry of a write
-         * that was already applied.
+         * <p>Two kinds of request get this verdict. One is a batch of operations in the streaming
+         * Pipeline RPC, because each operation is checked later. The other is an exactly-once
+         * write, because it may be the retry of a write that was already applied.
          */
         record Doubtful() implements Verdict {}
 
@@ -69,7 +69,10 @@ public final class CallAuthorizer {
     private final Permit permit;
     private Credential credential = new Credential.None();
 
-    /** Whether a request was admitted. From then on, the caller's identity must not change. */
+    /**
+     * Whether a request of this call has passed authorization. From then on, the caller's identity
+     * must not change.
+     */
     private boolean isBound;
 
     private long authorizedVersion;
@@ -94,7 +97,7 @@ public final class CallAuthorizer {
         return permit.group();
     }
 
-    /** Sets the group that the call was routed to, which holds the request's keyspace. */
+    /** Records the group to which the call was routed: the group that holds its keyspace. */
     public void setGroup(GroupId routed) {
         permit.setGroup(routed);
     }
@@ -108,8 +111,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Reads the call's credential if that is possible without waiting. Otherwise returns false, and
-     * the caller must use {@link #authenticate}.
+     * Reads the call's credential, and returns true, if that needs no waiting. If this method
+     * returns false, call {@link #authenticate} instead.
      */
     public boolean authenticateAtOnce(Metadata headers) {
         if (port != Port.CLIENTS || policy == AccessPolicy.ACCESS_OPEN) return true;
@@ -127,7 +130,11 @@ public final class CallAuthorizer {
         return !node.sync().hasCaughtUp() && headers.containsKey(AuthorizationHeader.KEY);
     }
 
-    /** Reads the call's credential. It may have to verify a token, or catch up with the leader. */
+    /**
+     * Reads the call's credential, and then runs {@code then}, or passes an error to
+     * {@code refused}. This can involve a wait, to verify a token or to fetch the latest users from
+     * the leader.
+     */
     public void authenticate(
             Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {
         Consumer<Credential> accept =
@@ -147,8 +154,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Returns the selector that picks the keyspace for requests that name none. Call this method
-     * after the call's credential has been read.
+     * Returns the object that chooses a keyspace for this call's requests, if they do not name a
+     * keyspace. Call this method after the call's credential has been read.
      */
     public KeyspaceSelector selector() {
         boolean isBelieved = port == Port.CLIENTS || node.isMember(remote);
@@ -162,13 +169,14 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Prepares for the client's retry of this call, and then runs {@code then}. If the caller used
-     * an API key or a certificate, this node first catches up with group 1, which stores the users.
-     * Any thread may call this.
+     * Prepares for the client's retry of this call, and then runs {@code then}. If the client used
+     * an API key or a certificate, this node first fetches the latest users from the leader. Any
+     * thread may call this.
      *
-     * <p>A sign-out raises the user's generation (a revocation counter), but leaves API keys and
-     * certificates valid. Until this node catches up, it forwards their calls with the old
-     * generation. A member that knows the new generation would refuse every such retry.
+     * <p>The reason is that each forwarded call carries its user's generation, a counter that every
+     * sign-out raises. API keys and certificates stay valid after a sign-out. But a node with
+     * outdated users would forward each retry with the old generation, and a member that knows the
+     * new generation would refuse it.
      */
     public void prepareRetry(Runnable then) {
         boolean outlastsSignOut =
@@ -205,7 +213,10 @@ public final class CallAuthorizer {
                 || node.sync().isTooStale();
     }
 
-    /** Records that a request was admitted. From now on, the caller's identity must not change. */
+    /**
+     * Records that a request of this call has passed authorization. From now on, the caller's
+     * identity must not change.
+     */
     public void admitted() {
         isBound = true;
         if (areUsersOn()
@@ -234,8 +245,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Applies the rate limit on changes to the caller's own account. Returns the error to send if
-     * the limit is exceeded.
+     * Limits how often a user can change their own account, by setting a password or signing out.
+     * Counts this call if it is such a change, and returns the error to send if the user has
+     * exceeded the limit.
      */
     public Optional<StatusRuntimeException> chargeOwnChange() {
         if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
@@ -311,9 +323,11 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Checks the call's credential and, for a forwarded call, that a member forwarded it. Does not
-     * check permissions, which an open watch does not need here: if its user loses the permission,
-     * the replica itself ends the watch, at exactly the revision of that change.
+     * Checks the call's credential. For a forwarded call, also checks that a member forwarded it.
+     *
+     * <p>Permissions are not checked, because an open watch does not need that check here. If the
+     * watch's user loses the permission, the replica itself ends the watch, at exactly the revision
+     * of that change.
      */
     public Verdict checkCredential() {
         if (!areUsersOn()) return whileUsersAreOff();
@@ -372,9 +386,9 @@ public final class CallAuthorizer {
 
     /**
      * Authorizes one request. Two kinds of request pass here even if the caller lacks a permission.
-     * A pipeline request (a batch of operations) passes because each operation is checked later. An
-     * exactly-once write passes because it may be the retry of a write that already succeeded,
-     * which only the state machine can tell.
+     * A batch of operations in the streaming Pipeline RPC passes because each operation is checked
+     * later. An exactly-once write passes because it may be the retry of a write that already
+     * succeeded, which only the state machine can tell.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // Only root, or a user who signed in with a password and so has a token, may set a

@@ -32,9 +32,9 @@ public final class RightsSync {
     private static final int WAITING_MAX = 2_048;
 
     /**
-     * The most bytes of streamed requests that may wait while this node updates its users and
-     * rights from the leader. No other memory budget counts them. The last request admitted may
-     * exceed the limit.
+     * The limit on the total bytes of streamed requests that wait while this node fetches the
+     * latest users and rights from the leader. No other memory limit covers these requests. The
+     * total can exceed this limit by one request.
      */
     static final int WAITING_BYTES_MAX = 4 << 20;
 

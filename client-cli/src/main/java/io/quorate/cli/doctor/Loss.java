@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The data that one keyspace loses if the operator takes a step.
+ * The data that one keyspace loses if the operator takes a step that the doctor proposes.
  *
- * @param changes with {@link Extent#KNOWN}: roughly how many changes are lost
+ * @param changes roughly how many changes are lost, if the extent is {@link Extent#KNOWN}
  * @param isOfPartitions whether the loss affects only some partitions of the keyspace
  */
 record Loss(String keyspace, Extent extent, long changes, boolean isOfPartitions) {
@@ -27,8 +27,8 @@ record Loss(String keyspace, Extent extent, long changes, boolean isOfPartitions
         /** Any writes that the surviving replicas have not received. There may be none. */
         UNREPLICATED,
         /**
-         * Changes that the step loses, although a reachable member or a backup is known to have
-         * them.
+         * Changes that are known to exist on a reachable member or in a backup, but that are lost
+         * if the operator takes the doctor's step.
          */
         KNOWN,
         /** All keys. */

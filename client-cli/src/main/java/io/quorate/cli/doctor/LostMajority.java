@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 final class LostMajority {
 
     /**
-     * The first cluster version in which a recovery from a lost majority keeps uncommitted log
-     * entries, and also works in clusters that do not use automatic replica placement.
+     * The first cluster version with two improvements to the recovery from a lost majority. The
+     * recovery keeps uncommitted log entries, and it is available even if the cluster does not use
+     * automatic replica placement.
      */
     static final int VERSION_WITH_SAFE_RECOVERY = 10;
 
@@ -171,8 +172,8 @@ final class LostMajority {
 
     /**
      * Whether a group has a damaged replica that its other replicas will repair. A repair needs a
-     * leader in the group. A group that has enough voters but no leader yet also counts, as long as
-     * the cluster's metadata group (group 1) has its majority.
+     * leader in the group. If the group has enough voters but no leader yet, the repair is still
+     * expected, provided that the cluster's metadata group (group 1) has a majority.
      */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())
@@ -186,7 +187,10 @@ final class LostMajority {
         return replica.getCorrupt() || replica.getGroup().getRole() == Role.MENDING;
     }
 
-    /** Whether a member can take part in a recovery or a promotion. */
+    /**
+     * Whether a member has a log and no damaged replica. Such a member can take part in a recovery
+     * from a lost majority, or in the promotion of a standby site.
+     */
     private static boolean isIntact(Node node) {
         return hasLog(node)
                 && node.facts().getGroupsList().stream().noneMatch(LostMajority::isDamaged);
@@ -198,8 +202,8 @@ final class LostMajority {
     }
 
     /**
-     * Whether a restart would let a member with damaged stores take part in a recovery. Its stores
-     * would open again, and work until something reads the damaged data.
+     * Whether a member with damaged stores could, after a restart, take part in a recovery from a
+     * lost majority. The stores would open again, and work until something reads the damaged data.
      */
     private static boolean opensAgain(Node node) {
         return hasLog(node)
@@ -227,8 +231,9 @@ final class LostMajority {
     }
 
     /**
-     * The recovery or standby promotion that would continue the cluster with the running members of
-     * {@code site} that match {@code takesPart}; empty if neither is possible.
+     * The way in which {@code site} can continue the cluster: a recovery from the lost majority, or
+     * a promotion from standby to primary. Only the site's running members that match
+     * {@code takesPart} are kept. Empty if neither way is possible.
      */
     private Optional<Survivors> inSite(String site, Predicate<Node> takesPart) {
         List<Node> members = cluster.membersOf(site);
@@ -248,9 +253,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether this node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
-     * In a cluster that places replicas on chosen members, kvd allows that only for a node that is
-     * too damaged to join an online recovery.
+     * Whether the node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
+     * If the cluster keeps some keyspaces on only a subset of its members, kvd allows this restart
+     * only as a last resort: the node must be too damaged for an online recovery from the lost
+     * majority.
      */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))

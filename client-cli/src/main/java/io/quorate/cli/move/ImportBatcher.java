@@ -114,7 +114,10 @@ final class ImportBatcher {
         allBytes = 0;
     }
 
-    /** Whether a failed batch may be partly stored. False for a batch that is one transaction. */
+    /**
+     * Whether some entries of a failed batch might have been stored. Always false if the batch is a
+     * single transaction, which stores all entries or none.
+     */
     boolean mayBePartlyStored() {
         return hasPartialBatch || ring.filter(RingWrites::mayHaveWritten).isPresent();
     }

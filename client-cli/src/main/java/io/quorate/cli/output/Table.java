@@ -38,7 +38,10 @@ public final class Table {
         rows.add(new Row(tone, new ArrayList<>(List.of(cells))));
     }
 
-    /** Appends a column, with one cell for each row. No row may span columns. */
+    /**
+     * Appends a column, with one cell for each row. Do not call this method if the table has a cell
+     * that spans several columns.
+     */
     public void addColumn(String title, List<String> cells) {
         rows.getFirst().cells().add(title);
         for (int i = 0; i < cells.size(); i++) rows.get(i + 1).cells().add(cells.get(i));

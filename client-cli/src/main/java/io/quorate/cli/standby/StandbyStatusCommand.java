@@ -108,7 +108,10 @@ final class StandbyStatusCommand extends Subcommand {
         return String.format(Locale.ROOT, "%.1fs", Math.ceilDiv(lag.toMillis(), 100) / 10.0);
     }
 
-    /** Writes a group's lag as fields of the open object. An unknown lag has no {@code lag_ms}. */
+    /**
+     * Adds a group's replication lag to the JSON object being written. The field {@code lag_ms} is
+     * left out if the lag is unknown.
+     */
     static void fields(Json json, Standby.Lag lag) {
         json.field("group", lag.group()).field("keyspace", lag.keyspace());
         lag.behind().ifPresent(behind -> json.field("lag_ms", behind.toMillis()));

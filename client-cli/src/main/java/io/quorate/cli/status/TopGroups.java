@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of consensus groups in {@code kvctl top}. It is left out if there is only one group.
- * {@code rates} maps a group's number to its applied log entries per second. A group has no rate if
- * the previous refresh did not list it.
+ * The table of consensus groups in {@code kvctl top}. The table is left out if there is only one
+ * group.
+ *
+ * @param rates the log entries applied per second, by group number. A group has no rate if the
+ *     previous screen refresh did not list that group
  */
 record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 

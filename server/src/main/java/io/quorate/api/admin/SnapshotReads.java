@@ -22,8 +22,9 @@ import java.util.List;
 public final class SnapshotReads {
 
     /**
-     * The maintenance services of all groups and rings. Group 1's comes first, and handles the
-     * calls that name an unknown snapshot.
+     * The maintenance services of this node, one for each consensus group and each quorum keyspace.
+     * The first is the service of the metadata group (group 1), which also handles the calls that
+     * name an unknown snapshot.
      */
     private final List<MaintenanceService> services = new ArrayList<>();
 

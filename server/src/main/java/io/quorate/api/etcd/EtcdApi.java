@@ -141,8 +141,9 @@ public final class EtcdApi {
     }
 
     /**
-     * Fails the calls that wait for locks, before this node stops. Completes when they have left
-     * the locks' queues, which needs the node's other services. Thread-safe.
+     * Fails the etcd calls that wait for locks, because this node is about to stop. The future
+     * completes when those calls have been removed from the locks' wait queues. The node's other
+     * services must keep running until then. Thread-safe.
      */
     public CompletableFuture<Void> endLockWaits() {
         return CompletableFuture.supplyAsync(handlers::endLockWaits, loop)
@@ -150,8 +151,8 @@ public final class EtcdApi {
     }
 
     /**
-     * An interceptor for gRPC's health service. It answers the health check of a tenant (a caller
-     * of a non-default keyspace) with the health of the group that stores that keyspace.
+     * An interceptor for gRPC's health service. If the caller uses a keyspace other than the
+     * default one, the interceptor reports the health of the group that stores that keyspace.
      */
     public ServerInterceptor healthOfTenants() {
         return new TenantHealth(() -> keyspaces, ports);
@@ -211,9 +212,9 @@ public final class EtcdApi {
     }
 
     /**
-     * Handles a sign-in, auth status or member listing call whose keyspace cannot be resolved, by
-     * serving it from the default keyspace. There is one exception: a member listing fails if its
-     * keyspace does not exist, for example because it was deleted.
+     * Falls back to the default keyspace when the keyspace of an Authenticate, AuthStatus or
+     * MemberList call cannot be resolved. There is one exception: MemberList fails if its keyspace
+     * does not exist, for example because the keyspace was deleted.
      */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
@@ -256,8 +257,8 @@ public final class EtcdApi {
                 ? node.keyspace().isDefault() || !EtcdMethods.isForwardable(method)
                 : !node.keyspace().isDefault() && !EtcdMethods.isForTenants(method))
             return Optional.of(EtcdError.DENIED.exception());
-        // Without a local replica the call must be forwarded. Refuse it if it came from another
-        // member, so that no call is forwarded twice.
+        // If this node has no replica of the keyspace, it must forward the call. But it refuses a
+        // call that another member has already forwarded, so that no call is forwarded twice.
         if (!node.isLocal())
             return Optional.of(EtcdAvailability.turnedAway()).filter(_ -> isOfMember);
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))

@@ -6,14 +6,18 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.placement.ReplicaSet;
 
 /**
- * Where a call is served. {@code api.Router} decides that, and {@link Forwarder} carries it out.
+ * Where a call is served. {@code api.Router} chooses the route, and {@link Forwarder} sends the
+ * call along it.
  *
  * @param <Q> the type of the call's requests
  * @param <A> the type of its responses
  */
 public sealed interface CallRoute<Q, A> {
 
-    /** A service of this node serves the call, such as {@code KvService.put} of one group. */
+    /**
+     * A service on this node serves the call. For example, a put goes to the {@code KvService} of
+     * the call's group.
+     */
     record Local<Q, A>(ServerCallHandler<Q, A> service) implements CallRoute<Q, A> {}
 
     /** This node is a follower in the call's group, and only the leader can serve the call. */
@@ -34,8 +38,8 @@ public sealed interface CallRoute<Q, A> {
     record NamedMember<Q, A>(GroupId group, Member member) implements CallRoute<Q, A> {}
 
     /**
-     * This node sends a part of the call to each group that it needs, usually the partitions of its
-     * keys, and merges the answers.
+     * The call needs several groups, usually because its keys lie in several partitions. This node
+     * sends each group its part of the call, and merges the answers.
      */
     record Split<Q, A>(ServerCallHandler<Q, A> merger) implements CallRoute<Q, A> {}
 }

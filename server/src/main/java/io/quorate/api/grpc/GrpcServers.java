@@ -73,8 +73,9 @@ public final class GrpcServers {
     private static final int METADATA_BYTES_MAX = AuthorizationHeader.TOKEN_BYTES_MAX + (4 << 10);
 
     /**
-     * The HTTP/2 flow-control window: how much a client may send on a stream before the server
-     * reads it. It fits one batch of pipelined operations.
+     * The HTTP/2 flow-control window: how many bytes a client can send on a stream before the
+     * server reads them. The window is large enough for one batch of operations in the streaming
+     * Pipeline RPC.
      */
     private static final int WINDOW_BYTES = 512 << 10;
 
@@ -85,7 +86,10 @@ public final class GrpcServers {
      */
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
-    /** How often to check whether calls that wait for response memory can continue. */
+    /**
+     * How often to check for free memory, while calls are paused because unread responses have
+     * reached their memory limit.
+     */
     private static final long BUDGET_RETRY_MILLIS = 2;
 
     private final ServiceContext context;
@@ -104,10 +108,11 @@ public final class GrpcServers {
     /**
      * Creates the servers without listening yet.
      *
-     * @param etcdListen more client addresses, each of which serves etcd's API for one keyspace
-     * @param mailboxes receive the peers' messages
+     * @param etcdListen additional client addresses, by keyspace name. Each address serves etcd's
+     *     API for its keyspace
+     * @param mailboxes the replicas' input queues, which receive the messages from peers
      * @param connectionsMax the limit on clients' connections
-     * @param hosts the names by which clients of the HTTP API may know this node
+     * @param hosts decides whether the Host header of an HTTP request names this node
      * @param etcdVersion the version that etcd's API reports
      */
     public GrpcServers(
@@ -235,7 +240,7 @@ public final class GrpcServers {
         peers.start();
     }
 
-    /** What the listeners serve. */
+    /** The APIs that this node serves on its client and peer ports. */
     public NodeApi api() {
         return api;
     }
@@ -244,7 +249,10 @@ public final class GrpcServers {
         return clientConnections.count();
     }
 
-    /** Sets the limit on clients' connections. Open ones stay. Any thread may call this. */
+    /**
+     * Sets the limit on clients' connections. Connections that are already open are not closed. Any
+     * thread may call this.
+     */
     public void limitConnections(int max) {
         clientConnections.limit(max);
     }
@@ -279,7 +287,10 @@ public final class GrpcServers {
                 .join();
     }
 
-    /** Refuses new calls, and ends the write pipelines once their responses are sent. */
+    /**
+     * Refuses new calls. Ends each stream of the Pipeline RPC (batches of operations) once its
+     * pending responses are sent.
+     */
     public void stop() {
         api.health().stop();
         clients.shutdown();

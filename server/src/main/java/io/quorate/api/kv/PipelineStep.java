@@ -14,7 +14,10 @@ import io.quorate.v1.PipelineResult;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/** One operation of a pipeline, from its request to its result. Used on the event loop. */
+/**
+ * One operation of a pipeline (a streaming RPC that carries batches of operations), from the
+ * operation's request to its result. Used on the event loop.
+ */
 abstract sealed class PipelineStep
         permits PipelineWrite, PipelineGet, PipelineStep.Lookup, PipelineStep.Refused {
 
@@ -26,7 +29,7 @@ abstract sealed class PipelineStep
     /** When the stream received this operation's batch. */
     long arrivedNanos;
 
-    /** This operation's position in the order in which its stream began the operations. */
+    /** This operation's sequence number. A stream numbers its operations as it begins them. */
     long index;
 
     private PipelineResult result = PipelineResult.getDefaultInstance();

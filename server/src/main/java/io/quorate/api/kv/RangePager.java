@@ -48,7 +48,10 @@ final class RangePager {
     /** The size of a page, in bytes of keys and values. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** How long an idle store snapshot may stay open. While open, it blocks freeing disk space. */
+    /**
+     * How long a stalled range read may keep its snapshot of the store open. An open snapshot
+     * prevents the store from freeing disk space.
+     */
     private static final long IDLE_SECONDS_MAX = 10;
 
     /**
@@ -66,16 +69,16 @@ final class RangePager {
     private final Bytes end;
 
     /**
-     * If nonzero, this read returns a single page, and this is the page's size in bytes. A range
-     * read that spans partitions fetches such pages from each partition, and merges them.
+     * If nonzero, this read returns only one page, of this size in bytes. Single pages are used by
+     * a range read that spans partitions, which fetches pages from each partition and merges them.
      */
     private final int bytesMax;
 
     private final CallMeter meter = CallMeter.ofCall();
 
     /**
-     * How many calls of {@link #schedule} the task that sends pages has yet to handle; 0 if the
-     * task is not running.
+     * The number of wake-ups (calls of {@link #schedule}) that the page-sending task has not
+     * handled yet; 0 if that task is not running.
      */
     private final AtomicInteger scheduled = new AtomicInteger();
 
@@ -177,7 +180,10 @@ final class RangePager {
         return selection.order().isSorted();
     }
 
-    /** Whether the client wants only the count of all keys, so that no rows have to be fetched. */
+    /**
+     * Whether the client wants only the number of keys in the range, with no limit or filter. The
+     * store can then count the keys without returning them.
+     */
     private boolean countsAll() {
         return content == RangeContent.RANGE_CONTENT_COUNT
                 && selection.limit() == Long.MAX_VALUE
@@ -258,9 +264,9 @@ final class RangePager {
     }
 
     /**
-     * Frees memory while the client is not reading. Closes the cursor at once, unless the range is
-     * sorted. After a long wait, or if too many store views are open, closes both the cursor and
-     * the store view.
+     * Frees memory while the client is not reading. The cursor of an unsorted range is closed at
+     * once. After a long wait, or if the node has too many store snapshots open, any range closes
+     * both its cursor and its snapshot.
      */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;
@@ -288,7 +294,10 @@ final class RangePager {
         cursor = Optional.empty();
     }
 
-    /** Whether there is memory for another response. If not, sending resumes once there is. */
+    /**
+     * Whether the memory limit for unread responses allows another page. If not, arranges for
+     * sending to resume when memory is free.
+     */
     private boolean hasCapacity() {
         if (meter.isAdmitted() || reads.responseBudget().hasCapacity()) return true;
         reads.responseBudget().whenAvailable(this::schedule);
@@ -350,7 +359,10 @@ final class RangePager {
         closeView(from);
     }
 
-    /** One view of the store, at the range's revision. Only one thread uses it at a time. */
+    /**
+     * The store snapshot from which pages are read, with the response header that fixes the read's
+     * revision. Used by one thread at a time.
+     */
     private final class Source {
 
         final ResponseHeader header;
@@ -372,7 +384,10 @@ final class RangePager {
             reads.close(view);
         }
 
-        /** Asks to reopen this closed view at the same revision. Repeated calls do nothing. */
+        /**
+         * Requests a new snapshot of the store, to continue at the same revision after this
+         * snapshot was closed. Repeated calls do nothing.
+         */
         void reopen() {
             if (isReopening) return;
             isReopening = true;

@@ -33,7 +33,12 @@ final class MergeBudget {
         private final GroupId keyspace;
         private int amount;
 
-        /** {@code keyspace} identifies the call's keyspace by the group of its first partition. */
+        /**
+         * Creates an empty reservation for a call.
+         *
+         * @param keyspace identifies the call's keyspace: the id of the group that stores the
+         *     keyspace's first partition
+         */
         Claim(GroupId keyspace) {
             this.keyspace = keyspace;
         }

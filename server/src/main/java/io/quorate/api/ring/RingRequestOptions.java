@@ -36,7 +36,10 @@ record RingRequestOptions(
                 key, mutation, Requests.bytes(options.getContext()), quorumMode, terms, r);
     }
 
-    /** The options for the next page of a range, with the updated session. */
+    /**
+     * The options for reading the next page of a range. If the request has a session token, they
+     * carry {@code session}, the session's state after the previous page.
+     */
     RingRequestOptions forNextPage(RingSession session) {
         if (token.isEmpty()) return this;
         return new RingRequestOptions(context, token, terms.with(terms.quorum(), session));
