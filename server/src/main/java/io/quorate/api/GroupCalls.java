@@ -9,14 +9,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The gRPC services of one consensus group or ring (the leaderless replicas of a quorum keyspace)
- * at this node. Runs on the event loop.
+ * This node's gRPC services for one consensus group, or for one ring (the replicas of a leaderless
+ * quorum keyspace). Runs on the event loop.
  *
  * @param services the group's services. The node refuses calls to any other method
- * @param otherLeader the group's leader, if it is known and is not this node. A ring has none
- * @param serves whether this node's replica accepts calls. Matters only for a placed group, which
- *     lives on only some members
- * @param onStop runs when the group or node stops. Ends each stream after its pending responses
+ * @param otherLeader the group's leader, if it is known and is not this node. Always empty for a
+ *     ring
+ * @param serves whether this node's replica accepts calls. Matters only for a group that has
+ *     replicas on only some members
+ * @param onStop runs when the group or node stops. It ends each open stream once the stream's
+ *     pending responses are sent
  */
 public record GroupCalls(
         List<ServerServiceDefinition> services,

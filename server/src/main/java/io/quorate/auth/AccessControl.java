@@ -52,8 +52,8 @@ public final class AccessControl {
         CLIENTS,
         PEERS,
         /**
-         * Calls that this node makes to itself while serving an etcd API call, if another member
-         * forwarded that etcd call to this node.
+         * Not a network port. Marks the internal calls that this node makes to itself in order to
+         * serve an etcd API call that another member forwarded.
          */
         FORWARDED_ETCD
     }
@@ -222,7 +222,11 @@ public final class AccessControl {
         };
     }
 
-    /** Whether a caller at the peer port is a current member. Without TLS, trusts only loopback. */
+    /**
+     * Whether a caller at the peer port is a current member of the cluster. Without TLS the caller
+     * cannot be identified, so any caller from a loopback address counts as a member, and no other
+     * caller does.
+     */
     boolean isMember(RemoteEnd remote) {
         if (!remote.isEncrypted()) return remote.address().getAddress().isLoopbackAddress();
         return remote.node()
@@ -305,7 +309,7 @@ public final class AccessControl {
         return requiresUsers;
     }
 
-    /** Writes all calls to an audit log. To be called before the first call. */
+    /** Sets the audit log, which records all calls. Set it before the first request is served. */
     public void setAudit(AuditLog log) {
         audit = Optional.of(log);
     }
@@ -314,7 +318,10 @@ public final class AccessControl {
         return audit;
     }
 
-    /** Sets the per-user limiter. Call before the first request. */
+    /**
+     * Sets the limiter that enforces each user's request limits. Call this method before the first
+     * request is served.
+     */
     public void setLimiter(UserLimiter ofUsers) {
         limiter = Optional.of(ofUsers);
     }
@@ -324,9 +331,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with group 1, which holds the users. True if the node knows the
-     * group's leader and has applied the log up to {@code awaitedIndex}. Each time this method
-     * returns true, it moves {@code awaitedIndex} to the current commit index.
+     * Whether this node keeps up with group 1, which stores the users. True if the node knows the
+     * group's leader, and has applied everything that was committed when this method last returned
+     * true. The method saves that commit index in {@code awaitedIndex}.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

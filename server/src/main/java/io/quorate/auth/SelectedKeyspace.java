@@ -4,8 +4,9 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.GroupId;
 
 /**
- * The keyspace to use for a call whose requests name none, and the replica group that holds that
- * keyspace.
+ * The keyspace that a call uses when its requests do not name a keyspace.
+ *
+ * @param group the group of replicas that stores the keyspace
  */
 public record SelectedKeyspace(int id, String name, GroupId group, boolean isQuorum) {
 

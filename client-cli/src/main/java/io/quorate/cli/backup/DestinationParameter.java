@@ -31,7 +31,10 @@ final class DestinationParameter {
             description = "A directory, or s3://BUCKET/PREFIX.")
     private String text;
 
-    /** Returns the exit code. Ctrl-C and SIGTERM interrupt the work. */
+    /**
+     * Opens the backup destination, runs {@code work} on it, and returns the exit code. Ctrl-C and
+     * SIGTERM interrupt the work.
+     */
     int run(KvctlCommand command, Work work) throws IOException {
         LibraryLogs.silence();
         var environment = command.streams().environment();

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The commands that begin a new cluster from a checked backup, and what an operator must know. */
+/**
+ * The kvd commands that start a new cluster from a verified backup, with instructions for the
+ * operator.
+ */
 final class RestorePlan {
 
     private static final int CLIENT_PORT = 7101;
@@ -120,8 +123,9 @@ final class RestorePlan {
     }
 
     /**
-     * A member's listen address. Members that share a machine get consecutive ports from {@code
-     * firstPort} on, skipping their peer ports.
+     * The address at which a member will listen. Members that share a machine get consecutive
+     * ports, starting at {@code firstPort}. A port that one of those members uses as its peer port
+     * is skipped.
      */
     private Address listener(Member member, int firstPort) {
         List<Member> neighbours =

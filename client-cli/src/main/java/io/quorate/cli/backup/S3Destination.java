@@ -39,7 +39,7 @@ final class S3Destination implements Destination {
     private final S3Client s3;
     private final String bucket;
 
-    /** Empty, or ends in a slash. */
+    /** The prefix of the S3 object keys. It is empty or ends in a slash. */
     private final String prefix;
 
     private S3Destination(S3Client s3, String bucket, String prefix) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Parses every option and parameter of type {@link Duration}, as a {@link DurationText}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
 
-    /** The cap on a duration, because timers count nanoseconds in a long. */
+    /** Longer durations are cut to this value, because timers count nanoseconds in a long. */
     private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
 
     @Override

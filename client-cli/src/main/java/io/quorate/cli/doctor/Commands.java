@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Builds the advised commands that several kinds of finding have in common. */
+/**
+ * Builds the commands that {@code kvctl doctor} advises the operator to run. This class has the
+ * commands that are needed for more than one kind of problem.
+ */
 record Commands(ClusterView cluster) {
 
     /** Stands for the address of a spare machine, which the doctor does not know. */
@@ -44,9 +47,9 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The {@code --endpoints} value for some members: the addresses at which they answered the
-     * doctor. If none answered directly, uses their advertised addresses, or failing that the
-     * doctor's own endpoints.
+     * The {@code --endpoints} value for reaching the given members. Prefers the addresses at which
+     * these members answered the doctor. If none of them answered directly, uses their advertised
+     * addresses. If those are unknown too, uses the endpoints that the doctor was started with.
      */
     private String endpoints(Collection<Node> members) {
         List<String> known =
@@ -72,8 +75,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The command that exports the keys of a consensus group that has lost its leader, by stale
-     * reads of its replica on {@code source}.
+     * The command that exports the keys of a consensus group that has lost its leader. The export
+     * makes stale reads from the replica on the node {@code source}.
      */
     Action export(GroupState group, Node source) {
         String name = group.location.getKeyspace();
@@ -83,8 +86,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The {@code keyspace recover} command, sent to the given members, which makes a keyspace serve
-     * again without its lost data.
+     * The {@code kvctl keyspace recover} command, with the given members as endpoints. The command
+     * gives up a keyspace's lost data, so that the keyspace can serve requests again.
      */
     Action recover(String keyspace, List<Node> members) {
         return kvctl(members, List.of("keyspace", "recover", keyspace, "--accept-data-loss"));
@@ -188,7 +191,11 @@ record Commands(ClusterView cluster) {
         return LongStream.rangeClosed(1, count).mapToObj(i -> prefix + (last + i)).toList();
     }
 
-    /** Adds members on spare machines. {@code flags} are those of {@code member add}. */
+    /**
+     * The repair step that adds new members on spare machines.
+     *
+     * @param flags extra flags for {@code kvctl member add}
+     */
     Step addMembers(String site, long count, String... flags) {
         List<Node> neighbours = cluster.membersOf(site);
         List<String> ids = newNames(neighbours.isEmpty() ? "n" : neighbours.getLast().id(), count);

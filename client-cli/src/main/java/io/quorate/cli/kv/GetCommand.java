@@ -125,7 +125,11 @@ public final class GetCommand extends ReadCommand {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();
     }
 
-    /** The 'kvctl resolve' command to suggest, for the same cluster. The user fills in VALUE. */
+    /**
+     * The {@code kvctl resolve} command to suggest for merging the key's conflicting values. It
+     * addresses the same cluster as this command, and has a placeholder VALUE for the user to fill
+     * in.
+     */
     private String resolveCommand(Bytes key, Siblings found) {
         var words = new StringJoiner(" ").add("kvctl resolve --seen " + found.context());
         if (isGiven("--context"))

@@ -65,7 +65,10 @@ final class EtcdOptions {
         }
     }
 
-    /** Checks the options, and reads their files. Empty if the keys do not come from etcd. */
+    /**
+     * Checks the options, reads the files that they name, and returns the settings for connecting
+     * to etcd. Empty if {@code --from-etcd} is not given.
+     */
     Optional<EtcdAccess> access(Subcommand command) {
         if (url.isEmpty()) {
             command.rejectOptions(

@@ -18,7 +18,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** What export, import and rewind share: which keys they move, and how they report. */
+/**
+ * The base class of {@code kvctl export}, {@code import} and {@code rewind}. Holds the option that
+ * selects the keys, and the code that reports speed and failures.
+ */
 abstract class MoveCommand extends KeyspaceScopedCommand {
 
     /** The file name that means standard input or output. */
@@ -74,7 +77,8 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
      * Reports a failure, and returns the exit code.
      *
      * @param outcome UNKNOWN if the command may have changed some keys before it failed
-     * @param state how far the command came, and what to do now
+     * @param state text for the error message: how far the command got, and what the user should do
+     *     next
      */
     final int failed(Exception failure, Outcome outcome, String state) {
         Cause cause = Cause.of(failure);
@@ -98,9 +102,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // Choose the exit code for a command that changed no key. Even such a command can fail
-            // with an unknown outcome, because reading a lease's TTL goes through the consensus log
-            // like a write. Report that failure as UNREACHABLE, since OUTCOME_UNKNOWN would suggest
+            // This exit code is used only if the command changed no key. Even then the failure can
+            // have an unknown outcome, because reading a lease's TTL goes through the consensus log
+            // like a write. Exit with UNREACHABLE in that case, since OUTCOME_UNKNOWN would suggest
             // that keys may have changed.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;

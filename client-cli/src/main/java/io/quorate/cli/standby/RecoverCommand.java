@@ -59,8 +59,8 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // Begin with a dry run. Its errors need no special handling, because a dry run does not
-        // stop the members from accepting log entries, as the real recovery below does.
+        // Begin with a dry run. A failed dry run needs no special handling, because it leaves the
+        // members as they were. The real run below stops the members from accepting log entries.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {
@@ -90,9 +90,10 @@ public final class RecoverCommand extends Subcommand {
     }
 
     /**
-     * Runs the recovery, and retries because the first attempt can fail in normal operation. Each
-     * attempt begins by freezing the members, so that they accept no more log entries. Freezing
-     * restarts any member that is the only voter of a group, and that restart fails the attempt.
+     * Recovers the cluster from the loss of a majority of its members. Retries, because the first
+     * attempt can fail even when nothing is wrong. Each attempt begins by telling the remaining
+     * members to accept no more log entries. A member that is the only voter of a group then
+     * restarts, and that restart makes the attempt fail.
      */
     private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;

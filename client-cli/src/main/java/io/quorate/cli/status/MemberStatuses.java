@@ -48,7 +48,7 @@ public record MemberStatuses(List<Row> rows) {
             return new Row(member, address, status, failure, nanos);
         }
 
-        /** Why there is no status, in words. */
+        /** The error message of the failed status request; empty if the request succeeded. */
         String problem() {
             return failure.map(why -> why.facts().replace(address + ": ", "")).orElse("");
         }
@@ -81,9 +81,10 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * Like {@code fetch}, but gets each member's status in the given consensus group. {@code there}
-     * must be a client bound to that group. If the group is placed on only some members, the result
-     * covers only those members.
+     * Like {@code fetch}, but gets each member's status in the given consensus group. If only some
+     * members hold a replica of the group, the result covers only those members.
+     *
+     * @param there a client that is bound to the group
      */
     public static MemberStatuses ofGroup(KvClient there, int group, List<String> endpoints) {
         Optional<List<String>> replicas = PlacedGroups.replicas(PlacedGroups.of(there), group);
@@ -225,8 +226,9 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * The id of the member at a row's address, as reported by itself or another member. Empty if
-     * several members announce the address, as with a load balancer.
+     * The id of the member at a row's address, as reported by that member or by another member.
+     * Empty if no member is known at the address, or if several members advertise it, as they do
+     * behind a load balancer.
      */
     Optional<String> nameOf(Row one) {
         if (!one.id().isEmpty()) return Optional.of(one.id());

@@ -20,8 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The bank workload. Every keyspace has {@code each} accounts. Transfers move amounts between
- * accounts, so the sum of all balances must never change.
+ * The bank workload. Transfers move money between accounts, so the sum of all balances must never
+ * change.
+ *
+ * @param each the number of accounts in each keyspace
  */
 public record Accounts(List<String> keyspaces, String prefix, int each) {
 
@@ -59,8 +61,10 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
     }
 
     /**
-     * Moves an amount from one account to {@code receivers} accounts, each in a different keyspace.
-     * Returns how many attempts the transaction took.
+     * Transfers money from one random account to several others in one transaction. Each account is
+     * in a different keyspace. Returns how many attempts the transaction took.
+     *
+     * @param receivers the number of accounts that receive money
      */
     public int transfer(Kv store, int receivers, RandomGenerator random) {
         List<String> order = new ArrayList<>(keyspaces);

@@ -34,7 +34,10 @@ final class OperationExecutor {
     private final ListTransactions lists;
     private final Map<String, Long> readsByNode = new ConcurrentSkipListMap<>();
 
-    /** Creates an executor that prepends {@code prefix} to keys. The history omits the prefix. */
+    /**
+     * Creates an executor that prepends {@code prefix} to each key that it sends to the cluster.
+     * The recorded operations have the keys without the prefix.
+     */
     OperationExecutor(String prefix, long lease) {
         this.prefix = prefix;
         this.lease = lease;

@@ -35,12 +35,13 @@ import java.util.stream.IntStream;
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     /**
-     * Each time this many operations are recorded, the workload drops its oldest key and adds a new
-     * one. That keeps the history of each key short.
+     * The workload uses a sliding window of keys. Each time this many operations have been
+     * recorded, it stops using its oldest key and starts using a new key. That limits the number of
+     * operations to check per key.
      */
     private static final int OPERATIONS_PER_KEY = 100;
 
-    /** How long the replicas may take to agree when the clients have ended. */
+    /** How long the replicas may take to converge after the clients have finished. */
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(30);
 
     /** The pause between two comparisons of the replicas. */
@@ -191,7 +192,10 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
         }
     }
 
-    /** Reads all keys from {@code r} replicas, so that a lost write shows in the history. */
+    /**
+     * Reads all keys one last time, with a read quorum of {@code r}, and records the results so
+     * that the checker can detect a lost write.
+     */
     private void readLast(int r) {
         long begun = System.nanoTime();
         Map<String, List<String>> shown = AccessRecorder.readAll(withQuorum(r, client), "");

@@ -19,10 +19,11 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
- * What {@code kvctl verify} prints about one history.
+ * What {@code kvctl verify} prints about one history (the recorded operations and their outcomes).
  *
- * @param keyspace the keyspace's name, if the command tests several
- * @param round the round that recorded the history; empty if the history is from a file
+ * @param keyspace the keyspace's name, if the command tests several keyspaces
+ * @param round the round of the workload that recorded the history; empty if the history was loaded
+ *     from a file
  */
 record VerifyReport(
         String heading,
@@ -44,7 +45,11 @@ record VerifyReport(
                 heading, keyspace, Optional.of(round), seen, settings.model(), findings);
     }
 
-    /** Checks a saved history. Throws {@link IllegalArgumentException} if it cannot be checked. */
+    /**
+     * Checks a history of operations that was loaded from a file against a consistency model.
+     *
+     * @throws IllegalArgumentException if the history cannot be checked
+     */
     static VerifyReport ofFile(Path file, History seen, Model model) {
         String heading = file + ": " + seen.size() + " operations, held to " + model;
         var findings =

@@ -7,7 +7,10 @@ import io.quorate.verify.Outcome;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Records the history of a run, with the times since its start. Thread-safe. */
+/**
+ * Records the operations of a workload run and their outcomes. Times are measured from the start of
+ * the run. Thread-safe.
+ */
 final class WorkloadRecorder {
 
     private final HistoryRecorder recorder = new HistoryRecorder();
@@ -15,12 +18,12 @@ final class WorkloadRecorder {
     private final AtomicLong size = new AtomicLong();
     private final AtomicLong ranges = new AtomicLong();
 
-    /** Records that a client begins an operation outside any session, and returns its id. */
+    /** Records the start of an operation outside any session, and returns the operation's id. */
     int begin(int client, Invocation invocation) {
         return begin(client, 0, 0, invocation);
     }
 
-    /** Records that a client begins an operation, and returns its id. */
+    /** Records the start of an operation, and returns the operation's id. */
     int begin(int client, long session, long sequence, Invocation invocation) {
         size.incrementAndGet();
         if (invocation instanceof Invocation.Range) ranges.incrementAndGet();

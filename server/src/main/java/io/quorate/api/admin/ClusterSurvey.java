@@ -39,8 +39,8 @@ final class ClusterSurvey {
     private final Set<NodeId> olderReleases;
 
     /**
-     * {@code olderReleases} are the nodes whose release is too old to report their write quorums
-     * and the quorum keyspaces that they serve.
+     * @param olderReleases the nodes that run a release too old to report their groups' write
+     *     quorum sizes, or which quorum keyspaces they serve
      */
     ClusterSurvey(Map<NodeId, ListGroupsResponse> firstRound, Set<NodeId> olderReleases) {
         this.olderReleases = olderReleases;
@@ -51,7 +51,10 @@ final class ClusterSurvey {
         }
     }
 
-    /** Records the responses to a repeated poll. A queried node without a response is down. */
+    /**
+     * Records the responses of a later round of polling. A node that was queried but did not
+     * respond counts as down.
+     */
     void update(Set<NodeId> queried, Map<NodeId, ListGroupsResponse> round) {
         responses.keySet().removeAll(queried);
         responses.putAll(round);
@@ -101,8 +104,8 @@ final class ClusterSurvey {
     }
 
     /**
-     * The availability of a placed group (one with replicas on only some members) about which no
-     * node has reported.
+     * The availability of a group about which no node has reported. The group has replicas on only
+     * some members, which {@code set} lists.
      */
     GroupAvailability ofSilent(ReplicaSet set) {
         return new GroupAvailability(
@@ -115,9 +118,11 @@ final class ClusterSurvey {
     }
 
     /**
-     * The availability of a ring (the replica set of a leaderless keyspace). A node of an older
-     * release does not report which rings it serves. Such a node is assumed to serve this ring if
-     * the node has fully joined the ring and {@code peers} does not contradict that.
+     * The availability of a ring (the replicas of one quorum keyspace).
+     *
+     * <p>A node that runs an older release does not report which rings it serves. Such a node is
+     * assumed to serve the ring if it has fully joined, unless {@code peers} says that it is not
+     * serving.
      *
      * @param peers what the local replica knows about the other replicas; empty if this node has no
      *     replica
@@ -139,9 +144,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether none of these nodes has usable data of a group. True if at least one node reports
-     * that its replica is corrupt, and each of the others reports either the same or that it has
-     * not joined the group yet.
+     * Whether none of these nodes has usable data for the group. At least one of the nodes must
+     * report a corrupt replica. Every other node must report a corrupt replica too, or an empty
+     * replica that has not joined the group yet.
      */
     boolean areAllDamaged(Set<NodeId> nodes, GroupId id) {
         SortedSet<NodeId> unusable =
@@ -168,8 +173,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether a leaderless keyspace has no complete replica. True if some replica reports that it
-     * has synced with all other nodes that hold the keyspace's data, and found no complete copy.
+     * Whether every replica of a quorum keyspace is known to have incomplete data. True if some
+     * replica reports that it has synced with all other nodes that hold the keyspace's data, and
+     * that none of them had a complete copy.
      */
     boolean isIncomplete(GroupId ring) {
         return !where(response -> response.getIncompleteRingsList().contains(ring.value()))

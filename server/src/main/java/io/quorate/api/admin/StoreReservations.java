@@ -17,8 +17,9 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * Enforces each member's limit on the number of stores (one per replica that the member holds).
- * Keyspaces whose creation is proposed but not yet applied count too. Runs on the event loop.
+ * Enforces each member's limit on its number of stores. A member has one store for each replica
+ * that it holds. The count includes keyspaces whose creation is proposed but not yet applied. Runs
+ * on the event loop.
  */
 final class StoreReservations {
 
@@ -36,7 +37,10 @@ final class StoreReservations {
         this.peers = peers;
     }
 
-    /** The nodes with reserved stores, as a new list. A node appears once per reservation. */
+    /**
+     * The nodes that will get a replica of a keyspace that is being created. A node appears once
+     * per such replica. The caller may modify the list.
+     */
     List<NodeId> reservedNodes() {
         List<NodeId> reserved = new ArrayList<>();
         pendingCreations.forEach(route -> reserved.addAll(nodesOf(route)));
@@ -44,8 +48,13 @@ final class StoreReservations {
     }
 
     /**
-     * Reserves capacity for new groups or rings until the call is answered. Throws a gRPC error if
-     * one of the members that would hold them is at its limit.
+     * Reserves room on the members for the replicas of a new keyspace. Throws a gRPC error if a
+     * member that would get a replica is at its limit on stores (one store per replica).
+     *
+     * @param name the new keyspace's name. If that keyspace already exists, nothing is reserved
+     * @param added where the new keyspace's replicas will be stored
+     * @return the observer to use in place of {@code call}. Answering through it releases the
+     *     reservation
      */
     <T> StreamObserver<T> reserve(
             String name, List<? extends Route> added, StreamObserver<T> call) {
@@ -82,7 +91,7 @@ final class StoreReservations {
                 });
     }
 
-    /** The nodes that hold a store of a group or ring. */
+    /** The nodes that hold a replica of the keyspace or partition that {@code route} locates. */
     SortedSet<NodeId> nodesOf(Route route) {
         return route instanceof Route.InGroup inGroup && inGroup.placed().isPresent()
                 ? inGroup.placed().get().nodes()

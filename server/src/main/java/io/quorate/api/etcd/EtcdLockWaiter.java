@@ -29,14 +29,18 @@ import java.util.concurrent.CompletableFuture;
  */
 final class EtcdLockWaiter {
 
-    /** How long one attempt waits for the lock. Short, so a waiter soon notices a frozen leader. */
+    /**
+     * How long one lock request waits for the lock before the request is sent again. The wait is
+     * short, so that this member soon notices if the consensus leader hangs.
+     */
     private static final long WAIT_MILLIS = 3_000;
 
     /**
-     * Sends one lock or campaign request. {@code step} is a partial request, which either joins the
-     * queue or waits for an existing entry to become first. The implementation adds the lock's name
-     * and the lease. If the group's leader runs release 0.4.0, the mod revisions in the response
-     * are 0.
+     * Sends one lock or campaign request to the group. The caller passes a partly filled request as
+     * {@code step}, and the implementation adds the lock's name and the lease. The request either
+     * joins the lock's queue, or waits for an existing entry to become first.
+     *
+     * <p>If the group's leader runs Quorate 0.4.0, the mod revisions in the response are 0.
      */
     interface Attempt {
         CompletableFuture<LockResponse> make(EtcdCall caller, LockRequest step);
@@ -60,7 +64,10 @@ final class EtcdLockWaiter {
     /** The revision of this call's latest write to the queue entry. */
     private long written;
 
-    /** The create revision of the entry that this call has seen at the queue's head; else 0. */
+    /**
+     * The create revision of this call's queue entry, set when the call finds the entry first in
+     * the queue but last written by another call. Until then 0.
+     */
     private long seenFirst;
 
     EtcdLockWaiter(EtcdCall call, Attempt attempt) {
@@ -78,7 +85,7 @@ final class EtcdLockWaiter {
                 });
     }
 
-    /** Fails the call, unless it has the lock already. The call then leaves the queue. */
+    /** Fails the call and takes it out of the lock's queue, unless it already holds the lock. */
     void fail(Throwable why) {
         acquired.completeExceptionally(why);
     }

@@ -53,7 +53,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     private final List<Etcd.WatchResponse.Builder> deferred = new ArrayList<>();
 
-    /** The revision that all watches must reach to answer a progress request; 0 if none waits. */
+    /**
+     * The revision that all watches must reach before the stream answers a progress request; 0 if
+     * no progress request is pending.
+     */
     private long progressTarget;
 
     private long nextId;
@@ -133,8 +136,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Truncates a key to one byte over the key size limit. Compared with any valid key, the result
-     * sorts as the original key did.
+     * Truncates an overlong key to the key size limit plus one byte. The truncated key compares
+     * with every valid key in the same way as the original key.
      */
     private static ByteString bounded(ByteString key) {
         return key.size() <= Limits.KEY_BYTES_MAX
@@ -174,10 +177,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Answers a progress request once all watches have caught up. After a reconnect, a client
-     * resumes all its watches after the revision in this answer. So every watch must have reached
-     * that revision, or the client would miss events. And every event sent so far must be at or
-     * below that revision, or the client would get the event twice.
+     * Answers a progress request once all watches have caught up. The answer carries a revision,
+     * and a client that reconnects resumes all its watches after that revision. So the revision
+     * must meet two conditions. Every watch must have reached it, or the client would miss events.
+     * No event sent so far may have a higher revision, or the client would get that event twice.
      */
     private void checkProgress(boolean asksAtOnce) {
         if (watches.isEmpty()) progressTarget = 0;
@@ -205,7 +208,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return awaited.contains(watch);
     }
 
-    /** Called when a watch has received events or a progress report. */
+    /**
+     * Called when a watch has received events or a progress report from the store. If a client's
+     * progress request was waiting only for this watch, tries again to answer that request.
+     */
     void responded(EtcdWatch watch) {
         if (awaited.remove(watch)) checkProgress(false);
     }
@@ -221,7 +227,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (awaited.remove(watch)) checkProgress(false);
     }
 
-    /** The next watch to send: one that has fragments left to send, or else {@code watch}. */
+    /**
+     * The watch whose turn it is to send a response. That is {@code watch}, unless another watch is
+     * still sending the fragments of a response.
+     */
     EtcdWatch nextToSend(EtcdWatch watch) {
         return fragmentsOf.map(watches::get).orElse(watch);
     }
@@ -254,10 +263,11 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Whether this stream's watches stay open while there is no leader. As in etcd, they do unless
-     * the client set the require-leader header. The watches of a forwarded stream never stay open.
-     * The reason is that this replica could be cut off from the leader, while the forwarding member
-     * can still reach the leader.
+     * Whether this stream's watches stay open while there is no leader. As in etcd, they stay open
+     * unless the client set the require-leader header.
+     *
+     * <p>If another member forwarded the stream to this node, the watches do not stay open. This
+     * node could be cut off from the leader while the forwarding member can still reach the leader.
      */
     boolean waitsForLeader() {
         return !needsLeader && call.client().port() == Port.CLIENTS && node.group().mayGetLeader();

@@ -9,8 +9,11 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * A client's validated put, delete or transaction, with its sequence number if it has one. {@code
- * matches} tells whether an outcome is of the kind that this write produces.
+ * A client's validated put, delete or transaction.
+ *
+ * @param command the write. If the client asked for exactly-once execution, the command includes
+ *     the write's sequence number
+ * @param matches tells whether an outcome is of the kind that this write produces
  */
 public record ClientWrite<T>(
         Command command,
@@ -18,13 +21,13 @@ public record ClientWrite<T>(
         BiFunction<Outcome, ReplicaPosition, T> response) {
 
     /**
-     * Returns the outcome to report to the client: the given outcome, or a rejection if the given
-     * outcome cannot belong to this write.
+     * Returns the outcome to report to the client. That is the given outcome, unless it cannot
+     * belong to this write. In that case, returns a {@code SequenceReused} rejection.
      *
-     * <p>The state machine recognizes a retried write by its sequence number and its checksum, and
-     * then returns the cached outcome. A faulty client could reuse a sequence number for a
-     * different write. If the checksums collide too, the state machine returns the earlier write's
-     * outcome for this write.
+     * <p>A wrong outcome can come from the deduplication of retries. The state machine treats a
+     * write as a retry if an earlier write had the same sequence number and checksum, and returns
+     * that earlier write's outcome. So a faulty client that reuses a sequence number for a
+     * different write gets the wrong outcome if the two checksums happen to collide.
      */
     public Outcome validate(Outcome outcome) {
         return command instanceof Command.Once once

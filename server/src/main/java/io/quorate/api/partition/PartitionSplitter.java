@@ -60,16 +60,17 @@ public final class PartitionSplitter implements CallSplitter {
     private static final int MERGE_MEBIBYTES_MAX = 48;
 
     /**
-     * The most per-partition requests that all fan-out calls together may have outstanding. This is
-     * a fifth of the node's limit on requests, which leaves room for single-key calls.
+     * The most requests to partitions that this node may have outstanding, summed over all calls
+     * that span partitions. This is a fifth of the node's limit on all requests, which leaves room
+     * for single-key calls.
      */
     private static final int PARTS_MAX = 4_096;
 
     /**
      * How to serve one call.
      *
-     * @param chargedTo the group to which the call is charged in the node's limits on merge memory
-     *     and on outstanding per-partition requests
+     * @param chargedTo the group whose share of the node's limits the call uses. The limits are on
+     *     the memory for merging responses, and on outstanding requests to partitions
      */
     private record Plan<A>(GroupId chargedTo, Consumer<SplitCall<A>> serve) {}
 
@@ -83,7 +84,10 @@ public final class PartitionSplitter implements CallSplitter {
     private final OldClientCalls oldClients = new OldClientCalls();
     private final LongAdder keysRead = new LongAdder();
 
-    /** {@code directory} gives the newest directory of groups that this node has seen. */
+    /**
+     * @param directory supplies this node's latest copy of the table that maps keyspaces and
+     *     partitions to their groups
+     */
     public PartitionSplitter(
             Supplier<Directory> directory,
             EventLoop loop,
@@ -100,7 +104,10 @@ public final class PartitionSplitter implements CallSplitter {
         this.parts = new MergeBudget(PARTS_MAX, "calls across partitions", errors);
     }
 
-    /** How many keys this node has read from partitions for merged ranges. Thread-safe. */
+    /**
+     * How many keys this node has read from partitions to serve range reads that span several
+     * partitions. Thread-safe.
+     */
     public long mergeKeysRead() {
         return keysRead.sum();
     }
@@ -196,8 +203,8 @@ public final class PartitionSplitter implements CallSplitter {
         Optional<Consumer<SplitCall<A>>> ofOldClient = oldClients.handler(keyspace, group, request);
         if (ofOldClient.isPresent())
             return Optional.of(new Plan<>(keyspace.first(), ofOldClient.get()));
-        // Do not reroute one partition's part of a merged range read: the revision in the request
-        // is valid only in that partition.
+        // If the client limited a range read to the partition that it addressed, do not reroute the
+        // read. The revision in the request is valid only in that partition.
         if (request instanceof RangeRequest && context.getInPartition()) return Optional.empty();
         BitSet partitions = keyspace.partitioner().ofRequest(request);
         List<GroupId> groups = keyspace.groups(partitions);
@@ -294,8 +301,10 @@ public final class PartitionSplitter implements CallSplitter {
     }
 
     /**
-     * A plan that relays the whole call to the group {@code wanted}; empty if the call already
-     * names that group.
+     * A plan that forwards the whole call to another group; empty if the two groups are the same.
+     *
+     * @param named the group to which the client addressed the call
+     * @param wanted the group that must serve the call
      */
     private <Q, A> Optional<Plan<A>> passed(
             GroupId named, GroupId wanted, MethodDescriptor<Q, A> method, Q request) {

@@ -51,7 +51,8 @@ public final class AuthService implements AuthGrpc.AsyncService {
     private final Supplier<ResponseHeader> header;
 
     /**
-     * @param header supplies response headers from this node's possibly stale copy of group 1
+     * @param header supplies response headers from this node's replica of group 1, the group that
+     *     stores the users. That replica can be stale
      */
     public AuthService(
             AccountChanges changes, Precondition canEnable, Supplier<ResponseHeader> header) {
@@ -63,8 +64,8 @@ public final class AuthService implements AuthGrpc.AsyncService {
     }
 
     /**
-     * Issues an auth token. To see recent password changes, first tries to catch up with group 1,
-     * which stores the accounts.
+     * Checks the user's password, and issues an auth token. Before the check, this node tries to
+     * catch up with group 1, which stores the accounts, so that it sees recent password changes.
      */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {

@@ -28,9 +28,9 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /**
- * Connects one watch to its client. Before the watch opens, a read waits until this node has caught
- * up to the watch's starting point. The group's {@code WatchHub} then sends events as fast as the
- * client reads them. Runs on the event loop.
+ * Connects one watch to its client. The watch opens only after this node has caught up to the
+ * watch's start revision. The group's {@code WatchHub} then sends events as fast as the client
+ * reads them. Runs on the event loop.
  */
 final class WatchStream implements WatchSink {
 
@@ -67,8 +67,10 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * Opens the watch at the requested revision. If the request names none, reads the current
-     * revision at the consistency level {@code now}, and starts the watch after it.
+     * Opens the watch at the requested revision. If the request has no start revision, the watch
+     * starts after the current revision.
+     *
+     * @param now the consistency level at which to read the current revision
      */
     void begin(ReadLevel now) {
         String keyspace = request.getContext().getKeyspace();
@@ -80,8 +82,9 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * The read that opens the watch. If this node lags, the read waits until the node has applied
-     * the revision before the watch's start, or learns that this revision does not exist.
+     * Builds the read that must complete before the watch opens. On a lagging node, the read waits
+     * until the node has applied the revision just before the watch's start revision, or has
+     * learned that no such revision exists.
      */
     private ReplicaInput.Request opening(ReadLevel now, ReadCallback callback) {
         long from = request.getFromRevision();
@@ -104,9 +107,9 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // Refuse a start revision that may belong to a deleted keyspace of the same name. Exempt
-        // revision 1, which asks for all changes of the current keyspace. Also exempt a compacted
-        // revision, which the watch hub refuses later.
+        // Refuse a start revision that could date from an earlier, deleted keyspace of the same
+        // name. There are two exceptions. Revision 1 asks for all changes of the current keyspace,
+        // so it is allowed. A compacted revision is refused later, by WatchHub.
         long from = request.getFromRevision();
         boolean isOfDeleted =
                 from > 1

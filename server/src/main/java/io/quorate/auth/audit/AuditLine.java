@@ -19,7 +19,7 @@ public final class AuditLine {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
-    /** Writes pure ASCII, so that no parser takes a character for a line break. */
+    /** Escapes all non-ASCII characters, so that no log parser can mistake one for a line break. */
     private static final JsonFactory FACTORY =
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
- * Evens out how many consensus groups each node leads. Considers only the groups whose replicas the
- * planner places.
+ * Evens out how many consensus groups each node leads. Considers only placed groups, which are the
+ * groups that run on a chosen subset of the members.
  */
 public final class LeaderPlanner {
 
