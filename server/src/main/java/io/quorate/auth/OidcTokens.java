@@ -46,7 +46,7 @@ final class OidcTokens {
      */
     private static final Duration FETCH_PAUSE = Duration.ofSeconds(1);
 
-    /** The pause after a fetch has failed. */
+    /** How long to wait after a failed fetch of the identity provider's keys before a retry. */
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
     /**
@@ -80,7 +80,7 @@ final class OidcTokens {
     private final AttemptLimiter throttle;
     private final RecentlyUsed<Bytes, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
 
-    /** When tokens were last refused, by their hashes. */
+    /** The time at which each token was last refused. The key is the token's hash. */
     private final RecentlyUsed<Bytes, Long> refusals = new RecentlyUsed<>(VERIFIED_MAX);
 
     /**

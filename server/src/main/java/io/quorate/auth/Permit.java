@@ -176,15 +176,21 @@ public final class Permit {
         };
     }
 
-    /** A guard for reading a lock's queue. It rechecks the permission when the read is served. */
+    /**
+     * A guard that checks the caller's permission for the named lock. The check runs when a read of
+     * the lock's queue of waiters is served.
+     */
     public ReadGuard locking(Bytes name) {
         return (state, keyspace) -> authorize(state, user -> user.coversLock(keyspace, name));
     }
 
     /**
-     * Whether the caller may revoke a lease, and so delete its keys. A user may always revoke its
-     * own lease. A lease that was granted without a user is shared by all users and may hold
-     * anybody's keys, so the caller must be allowed to delete each of them.
+     * Whether the caller may revoke a lease, and so delete its keys. This method restricts only
+     * leases that were granted without a user. Such a lease is shared by all users and can hold
+     * anybody's keys, so the caller must be allowed to delete each of those keys.
+     *
+     * <p>Any other lease passes this check, because the state machine checks the lease's owner. A
+     * user may always revoke its own lease.
      */
     public Access revoking(KeyValueMachine state, long lease) {
         if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
@@ -207,7 +213,8 @@ public final class Permit {
     }
 
     /**
-     * Authorizes one pipelined operation on arrival. The operation is checked again when it runs.
+     * Authorizes one operation of the pipeline RPC (a stream of batches) when the operation
+     * arrives. The operation is checked again when it runs.
      */
     public Access authorize(PipelineOperation operation) {
         return authorize(
@@ -218,7 +225,7 @@ public final class Permit {
                 });
     }
 
-    /** The caller's identity for lease ownership, which decides whose leases the caller may see. */
+    /** The caller as an owner of leases. This identity decides which leases the caller may see. */
     public Owner owner(KeyValueMachine state) {
         return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
     }

@@ -27,15 +27,15 @@ import java.util.Set;
 /** The base of the commands that fetch one backup and check it as a restore would. */
 abstract class BackupCheckCommand extends KvctlCommand {
 
-    /** The backup that DEST and the options name. */
+    /** The backup that the user has selected with the DEST argument and the options. */
     sealed interface Source {
 
         /** The backup's name in messages to the user. */
         String name();
 
         /**
-         * A backup stored at a destination. {@code listed} holds all complete backups at that
-         * destination.
+         * A backup in a backup store, the place that the DEST argument names. {@code listed} holds
+         * all complete backups in that store.
          */
         record Stored(BackupStore store, Entry backup, List<Entry> listed) implements Source {
             @Override

@@ -98,10 +98,12 @@ final class BackupRestoreCommand extends BackupCheckCommand {
 
     /**
      * Computes the default for {@code --revision-floor}, which tells kvd the highest revision that
-     * clients may have seen. If the cluster was restored before, clients may have seen higher
-     * revisions on a different history (timeline) than this backup's. So this method returns the
-     * highest revision among the destination's backups of other histories. Empty if that revision
-     * is not above the highest revision of the backup to restore.
+     * clients may have seen.
+     *
+     * <p>Each restore begins a new timeline of the cluster's data. Clients may have seen higher
+     * revisions on another timeline than on that of the backup to restore. So this method looks at
+     * the backups of other timelines in the same backup store, and returns their highest revision.
+     * It returns empty if that revision is not above the highest revision of the backup to restore.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

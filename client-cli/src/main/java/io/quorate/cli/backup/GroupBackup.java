@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /**
  * Chooses the member from which to back up a consensus group, and takes a snapshot at that member.
  *
- * @param asked the status of the first endpoint that answered
+ * @param asked the status of the first member that answered the backup's status request
  */
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Opens and closes the clients of commands. Thread-safe. */
+/** Opens and closes the {@link KvClient}s that kvctl's commands use. Thread-safe. */
 public final class Clients implements AutoCloseable {
 
     /**

@@ -79,7 +79,10 @@ final class ShellTokenizer {
         }
     }
 
-    /** Reads bash's {@code $'...'}, with the escapes that 'kvctl range' prints. */
+    /**
+     * Reads a string in bash's {@code $'...'} quotes. Accepts the backslash escapes that 'kvctl
+     * range' uses in its output.
+     */
     private void escaped() throws SyntaxException {
         at++;
         inWord = true;

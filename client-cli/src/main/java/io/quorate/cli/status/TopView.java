@@ -15,19 +15,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What {@code kvctl top} shows at one moment: the members, and how fast each has applied entries
- * since the moment before.
+ * What {@code kvctl top} shows at one refresh: the members, and how fast each has applied log
+ * entries since the previous refresh.
  *
- * @param rates entries per second by member id, for the members that answered both times
+ * @param rates log entries per second by member id, for the members that answered at both refreshes
  */
 record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, TopGroups groups) {
 
-    /** The first view, without rates. */
+    /** The first screen of {@code kvctl top}. It has no rates, because a rate needs two samples. */
     static TopView first(MemberStatuses cluster, List<GroupView> groups, long atNanos) {
         return new TopView(cluster, atNanos, Map.of(), new TopGroups(groups, Map.of()));
     }
 
-    /** The next view, with the rates since this one. */
+    /** The next screen of {@code kvctl top}, with the rates since this screen was sampled. */
     TopView next(MemberStatuses now, List<GroupView> groupsNow, long nowNanos) {
         double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
         Map<String, Double> rates = rates(applied(cluster), applied(now), seconds);

@@ -9,9 +9,10 @@ import io.quorate.verify.order.FenceOrder;
 import java.time.Duration;
 
 /**
- * Takes a workload's lock and writes with the lock's fencing token. After releasing the lock, it
- * writes once more with the stale token, as a paused holder would. {@code number} identifies the
- * client in the history.
+ * A test client that takes the workload's lock and writes with the lock's fencing token. After
+ * releasing the lock, it writes once more with the stale token, as a paused holder would.
+ *
+ * @param number identifies this client in the test's record of operations
  */
 record LockClient(
         int number, KvClient client, OperationExecutor executor, WorkloadRecorder recorder) {
@@ -26,7 +27,7 @@ record LockClient(
 
     private static final Duration LOCK_WAIT = Duration.ofMillis(100);
 
-    /** Takes the lock and writes. Does nothing if the lock is not free soon. */
+    /** Takes the lock and writes under it. Does nothing if the lock stays taken for 100 ms. */
     void lockAndWrite() {
         try {
             client.locks()

@@ -214,7 +214,10 @@ record ClusterService(GroupContext group, StatusBuilder description, MembershipS
         return addresses;
     }
 
-    /** Checks an address before it is proposed, because every member has to connect to it. */
+    /**
+     * Checks a member's address before the membership change is proposed, because every other
+     * member will have to connect to that address.
+     */
     private void checkAddress(NodeId id, String address) {
         try {
             if (Address.parse(address).isSix() && !description.links().supportsIpv6()) {

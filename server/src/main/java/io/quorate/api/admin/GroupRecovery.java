@@ -32,9 +32,9 @@ import java.util.TreeSet;
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether a keyspace qualifies for this recovery, which replaces lost groups with empty ones. A
-     * keyspace whose group has replicas on only some members always qualifies. A keyspace whose
-     * group has a replica on every member qualifies only if none of those replicas is intact.
+     * Whether the keyspace's lost consensus groups may be replaced with empty groups. This is
+     * always allowed if the keyspace's group has replicas on only some members. If the group has a
+     * replica on every member, it is allowed only if none of those replicas is intact.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
@@ -101,8 +101,8 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * Whether a group has lost its majority and all its remaining replicas are empty. That happens
-     * if the remaining ones were only just added by replica moves.
+     * Whether a consensus group has lost its majority and all its remaining replicas are empty.
+     * That happens if those replicas were only just added, and have not received any data yet.
      */
     private boolean hasNoDataLeft(KeyspaceLocation location, ClusterSurvey survey) {
         return replicasOf(location).hasNoMajorityIn(cluster())
@@ -116,10 +116,13 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * Plans the changes that recreate the lost groups. If the metadata still lists replicas for a
-     * group, the group is first marked as lost. The group is then recreated with as many replicas
-     * as can be placed, and the placement planner adds the rest later. A group whose keyspace is
-     * being deleted is only marked, not recreated.
+     * Plans the changes that recreate the lost consensus groups. For each group:
+     *
+     * <ol>
+     *   <li>Mark the group as lost, if the cluster's metadata still lists replicas for it.
+     *   <li>Recreate the group with as many replicas as can be placed now. The placement planner
+     *       adds the rest later. This step is skipped if the group's keyspace is being deleted.
+     * </ol>
      */
     private List<PlacementChange> plan(List<KeyspaceLocation> lost) {
         int version = ClusterVersion.WITH_SAFE_RECOVERY;
@@ -159,11 +162,12 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * The revision above which a recreated group must start, so that it reuses none of the lost
-     * group's revisions. Group 1 (the metadata group) records an upper bound on each group's
-     * revisions, and normally that bound is the result. In a cluster created by an older release
-     * the record can be incomplete. There the result is the higher of the recorded bound and a
-     * conservative estimate.
+     * The revision above which a recreated consensus group must start, so that it reuses none of
+     * the lost group's revisions.
+     *
+     * <p>Normally this is the upper bound on those revisions that the cluster's metadata group
+     * (group 1) has recorded. If an older release created the cluster, the recorded bound can be
+     * too low. The result is then the higher of that bound and a conservative estimate.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();

@@ -25,8 +25,9 @@ import java.util.Set;
 record RingRecovery(GroupContext context, ServedGroup first) {
 
     /**
-     * Stops waiting for the removed replicas that are down, and abandons their data. If {@code
-     * acceptsLoss} is false, this is a dry run that only lists those replicas.
+     * Abandons the data of the removed replicas that are down, so that the keyspace stops waiting
+     * for them to hand over their keys. If {@code acceptsLoss} is false, this is a dry run that
+     * only lists those replicas.
      */
     void recover(
             KeyspaceLocation home,
@@ -66,9 +67,12 @@ record RingRecovery(GroupContext context, ServedGroup first) {
     }
 
     /**
-     * The commands that abandon these removed replicas without waiting for their keys. The first
-     * command starts a new timeline of the cluster, as a restore does. Pruning of old backups keeps
-     * the last backup of the old timeline, which still has the abandoned keys.
+     * The commands that abandon these removed replicas, instead of waiting for them to hand over
+     * their keys.
+     *
+     * <p>The first command starts a new timeline of the cluster's data, as a restore does. This
+     * protects the last backup that still has the abandoned keys: when old backups are pruned, the
+     * last backup of the old timeline is kept.
      */
     private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
         List<Command> commands = new ArrayList<>();

@@ -36,8 +36,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Implements etcd's calls for users and roles with Quorate's own API. The lists of users and roles
- * leave out the user anonymous and its role. Runs on the event loop.
+ * Implements etcd's calls for users and roles on top of Quorate's own API. Quorate represents
+ * callers without credentials by a user named "anonymous". That user and its role are left out of
+ * the lists that etcd clients get. Runs on the event loop.
  */
 final class EtcdAuth {
 
@@ -173,9 +174,9 @@ final class EtcdAuth {
     /**
      * Deletes a role.
      *
-     * <p>Until an etcd client enables authentication, a request to delete the role "root" only
-     * revokes it from the users that etcd clients can see. The role still exists, and the anonymous
-     * user keeps it.
+     * <p>The role "root" is an exception until an etcd client enables authentication. The call then
+     * only revokes that role from the users that etcd clients can see. The role itself remains, and
+     * so anonymous callers keep their full access.
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {

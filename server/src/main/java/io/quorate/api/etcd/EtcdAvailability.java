@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class EtcdAvailability {
 
-    /** For this long after a member starts, calls may wait for the member to find a leader. */
+    /** For this long after a member starts, it holds back calls while it looks for a leader. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
@@ -58,7 +58,10 @@ final class EtcdAvailability {
         var _ = settled.thenRun(() -> settledLocally.complete(null));
     }
 
-    /** The only error that makes etcd's Go client retry a write at another member. */
+    /**
+     * The error with which this member turns an etcd client away. No other error makes etcd's Go
+     * client retry a write at another member.
+     */
     static StatusRuntimeException turnedAway() {
         return TURNED_AWAY.asRuntimeException();
     }
@@ -138,7 +141,10 @@ final class EtcdAvailability {
         return settled.thenRun(this::requireAvailable);
     }
 
-    /** Like {@link #admit}, for a read that needs no leader. */
+    /**
+     * Holds back a read that needs no leader while this member catches up after its start. Fails in
+     * the same cases as {@link #admit}, but can stop waiting sooner.
+     */
     CompletableFuture<Void> admitLocal() {
         return settledLocally.thenRun(this::requireAvailable);
     }

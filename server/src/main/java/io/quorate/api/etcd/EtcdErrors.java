@@ -174,13 +174,13 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
                 why -> has(why, reason) ? next.get() : failedFuture(why));
     }
 
-    /** Replaces a failure that has this reason with a result. */
+    /** If the attempt fails with this reason, succeeds with {@code result} instead. */
     static <T> CompletableFuture<T> recover(
             CompletableFuture<T> attempt, ErrorReason reason, Supplier<T> result) {
         return fallBack(attempt, reason, () -> completedFuture(result.get()));
     }
 
-    /** Replaces a failure that has this reason with another status. */
+    /** If the attempt fails with this reason, fails with {@code status} instead. */
     static <T> CompletableFuture<T> replace(
             CompletableFuture<T> attempt, ErrorReason reason, Status status) {
         return fallBack(attempt, reason, () -> failedFuture(status.asRuntimeException()));

@@ -27,8 +27,11 @@ final class RetryLoop<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     /**
+     * Creates a retry loop, without making an attempt yet.
+     *
      * @param attempt makes one attempt. If it throws a gRPC error, that attempt has failed
-     * @param retries whether to try again after a failure. It should check {@link #hasTime}
+     * @param retries whether to try again after a failure. The loop has no time limit of its own,
+     *     so this predicate should check {@link #hasTime}
      */
     RetryLoop(
             EventLoop loop,

@@ -34,13 +34,13 @@ sealed interface TxnStep {
             return new Branch(origin, compares, change.apply(success), change.apply(failure));
         }
 
-        /** This branch, and all that are nested in it. */
+        /** This branch, and all branches nested in it at any depth. */
         Stream<Branch> branches() {
             return all().filter(Branch.class::isInstance).map(Branch.class::cast);
         }
     }
 
-    /** This step, and all in its branches. */
+    /** This step and, if it is a branch, all steps nested in it at any depth. */
     default Stream<TxnStep> all() {
         if (!(this instanceof Branch branch)) return Stream.of(this);
         var inner = Stream.concat(branch.success().stream(), branch.failure().stream());

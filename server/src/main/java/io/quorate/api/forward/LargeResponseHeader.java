@@ -7,15 +7,17 @@ import io.grpc.Metadata;
 import java.util.Optional;
 
 /**
- * A response header that tells a forwarding member the size of a large unary response. The member
- * then delays reading the response from the replica until its memory budget has room.
+ * A response header that announces the size of a large unary response. A member that has forwarded
+ * the call uses it to delay reading the response, until the member's limit on memory for responses
+ * leaves enough room.
  */
 public final class LargeResponseHeader {
 
     /**
-     * Responses up to this size get no size header. The size equals gRPC's largest flow-control
-     * window. So such a response may arrive in full before the forwarding member asks for it, and
-     * delaying the read would save no memory.
+     * Responses up to this size get no header that announces their size. The header lets a
+     * forwarding member save memory by delaying its read of a response. That saves nothing for a
+     * response that fits in gRPC's largest flow-control window, which has this size, because such a
+     * response can arrive in full before the member asks for it.
      */
     private static final int UNANNOUNCED_BYTES_MAX = 8 << 20;
 

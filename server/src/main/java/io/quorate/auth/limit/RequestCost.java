@@ -15,7 +15,10 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
 
     public enum Kind {
         ORDINARY,
-        /** A keep-alive. It has a separate rate limit, so throttled users keep leases and locks. */
+        /**
+         * A lease renewal (keep-alive). Renewals have their own rate limit, so that a user whose
+         * other requests are throttled does not lose leases and locks.
+         */
         RENEWAL,
         /**
          * A repeated lock or campaign request from a client that is already in the queue. Such

@@ -65,7 +65,7 @@ final class CsvDump {
         this.sink = sink;
     }
 
-    /** Reads to the end, and returns warnings. */
+    /** Reads the whole table, and sends each key to the sink. Returns warnings for the user. */
     List<String> read(Reader text) throws IOException {
         if (layout.headerLine() == 0) {
             warnings.add("no header names the columns key and value, so line 1 is a pair too");

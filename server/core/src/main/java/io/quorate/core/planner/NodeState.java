@@ -24,7 +24,9 @@ public record NodeState(
         UP,
         /** The node is not responding, and may be restarting. It gets no new replica. */
         DOWN,
-        /** The node has been unresponsive for so long that moves to it are cancelled. */
+        /**
+         * The node has been unresponsive for so long that replica moves to this node are cancelled.
+         */
         STALLED,
         /**
          * The node has been unresponsive for so long that its replicas are rebuilt on other nodes.
