@@ -16,9 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A call as its service sees it. The service starts only once the dispatcher has accepted the call.
- * If the dispatcher refuses the call later, the service sees it as cancelled. Runs on the event
- * loop, but the service may respond from any thread.
+ * A gRPC call, as seen by the service that handles the call. The service starts only once the
+ * dispatcher has accepted the call. If the dispatcher refuses the call after the service has
+ * started, the call looks cancelled to the service. Runs on the event loop, but the service is
+ * allowed to respond from any thread.
  */
 final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -26,10 +27,13 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Executor whenRetryable;
     private Optional<Listener<Q>> service = Optional.empty();
 
-    /** This call's share of its user's limits; empty if no limits apply to the caller. */
+    /** Counts this call toward its user's limits; empty if no limits apply to the caller. */
     private volatile Optional<CallUsage> usage = Optional.empty();
 
-    /** The refusal with which the call ends after the service's last response. */
+    /**
+     * If present, the error that ends the call in place of OK, after the service has sent its last
+     * response.
+     */
     private Optional<StatusRuntimeException> deferredRefusal = Optional.empty();
 
     /** Whether one request was read before the service asked for it. */
@@ -42,9 +46,9 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * Wraps a call. The service's code will run with {@code context} as its gRPC context.
      *
-     * @param whenRetryable runs the task that closes the call if the service fails it with {@code
-     *     UNAUTHENTICATED}. It can delay that task until this node's list of users is up to date,
-     *     so that the client's retry does not fail for the same reason
+     * @param whenRetryable the executor that closes the call when the service fails the call with
+     *     {@code UNAUTHENTICATED}. The executor can delay the closing until this node's list of
+     *     users is up to date, so that the client's retry does not fail for the same reason
      */
     ServiceCall(ServerCall<Q, A> call, Context context, Executor whenRetryable) {
         super(call);
@@ -73,8 +77,10 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Starts the service, and passes it the events that have arrived so far. A gRPC error from
-     * {@code starter} or from the service fails the call.
+     * Starts the service. A gRPC error from {@code starter} or from the service fails the call.
+     *
+     * @param starter starts the service, and returns the service's listener
+     * @param arrived passes that listener the call's events that have arrived so far
      */
     void start(Supplier<Listener<Q>> starter, Consumer<Listener<Q>> arrived) {
         Context before = context.attach();
@@ -109,23 +115,28 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * The tracker that counts this call toward its user's limits. The tracker is obtained from
-     * {@code first} on first use, and then kept.
+     * The tracker that counts this call toward its user's limits.
+     *
+     * @param first supplies the tracker if this call has none yet. The tracker is then kept
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();
         return usage;
     }
 
-    /** Tells the service that the call was cancelled. It no longer counts toward user limits. */
+    /**
+     * Tells the service that the call was cancelled, and stops counting the call toward its user's
+     * limits.
+     */
     void cancelled() {
         toService(Listener::onCancel);
         usage.ifPresent(CallUsage::ended);
     }
 
     /**
-     * Tells the service that the call has completed, and stops counting it toward user limits. The
-     * service has already closed the call, so the gRPC context is not attached.
+     * Tells the service that the call has completed, and stops counting the call toward its user's
+     * limits. The service has already closed the call, so its callback runs without the call's gRPC
+     * context.
      */
     void completed() {
         if (service.isPresent()) service.get().onComplete();

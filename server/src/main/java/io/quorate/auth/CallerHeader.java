@@ -12,8 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The header that names the original caller of a forwarded call. It is trusted only from a member.
- * {@code address} is the client's IP address; empty for the member's own call.
+ * The header that names the original caller of a call that a member has forwarded. The header is
+ * trusted only if its sender is a member.
+ *
+ * @param address the client's IP address; empty if the member made the call on its own behalf
  */
 public record CallerHeader(Caller caller, String address) {
 

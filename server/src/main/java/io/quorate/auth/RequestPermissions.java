@@ -35,9 +35,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks the permissions that a request requires, using the keyspace names in the request. This
- * happens before validation, so that no error reveals a keyspace that the user may not see. {@link
- * RequiredPermissions} has the same rules for commands.
+ * Checks that a user has the permissions that a request requires, using the keyspace names in the
+ * request. This check comes before the request is validated, so that a validation error cannot
+ * reveal a keyspace that is hidden from the user. {@link RequiredPermissions} applies the same
+ * rules to the state machine's commands.
  *
  * @param group the consensus group or quorum keyspace that the call is for
  */
@@ -103,7 +104,8 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     public boolean maySeeLeader(LeaderRequest leader) {
-        // The keys of an election lie between NAME/ and NAME0, since '0' follows '/'.
+        // An election's keys have the prefix "NAME/". The range of that prefix ends at "NAME0",
+        // because '0' is the character after '/'.
         int keyspace = keyspace(leader.getContext());
         ByteString name = leader.getName();
         return user.covers(Right.READ, keyspace, after(name, "/"), after(name, "0"));
@@ -152,7 +154,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
     }
 
-    /** The {@code context} field of the request that a pipeline operation wraps. */
+    /**
+     * The {@code context} field of the put, delete, transaction or get that {@code operation}
+     * holds.
+     */
     public static RequestContext contextOf(PipelineOperation operation) {
         return switch (operation.getOperationCase()) {
             case PUT -> operation.getPut().getContext();
@@ -165,9 +170,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     /**
      * Whether a request must go on to the state machine even if the user lacks a permission. This
-     * holds for exactly-once writes. Such a write may be a retry, whose first attempt was applied
-     * before the user lost the permission. A denial here would then wrongly tell the client that
-     * the write had no effect.
+     * holds for exactly-once writes. Such a write could be a retry of a write that was applied
+     * before the user lost the permission. Denying the retry here would wrongly tell the client
+     * that the write had no effect.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)
@@ -245,7 +250,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
         return user.coversLockOf(keyspace(fence.getKeyspace()), bytes(fence.getKey()));
     }
 
-    /** Tests the user's rights on a range or, if the request has no range, on a key. */
+    /**
+     * Returns a test of whether the user has a given right: on {@code range} if {@code isRange} is
+     * true, and otherwise on {@code key}.
+     */
     private Predicate<Right> rightsOn(
             int keyspace, boolean isRange, ByteString key, KeyRange range) {
         if (!isRange) return right -> covers(right, keyspace, key);

@@ -24,7 +24,7 @@ interface Destination extends AutoCloseable {
     /** Creates the directory if it is missing. Does nothing for S3: the bucket must exist. */
     default void create() throws IOException {}
 
-    /** The size of each file by its name, without the files in deeper folders. */
+    /** Maps each file's name to its size. Files in subdirectories are not listed. */
     Map<String, Long> list() throws IOException;
 
     /** Stores a file durably. It appears under its name only when it is complete. */

@@ -23,7 +23,10 @@ public abstract class KvctlCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    /** The shared options that affect this command. Called after the command line is parsed. */
+    /**
+     * Which of the options shared by kvctl's commands have an effect on this command. Called after
+     * the command line is parsed.
+     */
     public Set<SharedOption> uses() {
         return Set.of();
     }

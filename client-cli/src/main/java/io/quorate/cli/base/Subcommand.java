@@ -103,8 +103,10 @@ public abstract class Subcommand extends KvctlCommand {
     }
 
     /**
-     * Throws a usage error if any of these options was given. {@code task} is the end of the error
-     * message, such as "with --listen" in "--ttl has no effect with --listen".
+     * Throws a usage error if any of these options was given.
+     *
+     * @param task the end of the error message. For example, "with --listen" gives the message
+     *     "--ttl has no effect with --listen"
      */
     public final void rejectOptions(String task, String... options) {
         for (String option : options) {

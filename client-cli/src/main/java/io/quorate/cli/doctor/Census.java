@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Picks the node with the most up-to-date view of the membership, and classifies each node as up,
- * silent, wiped and so on.
+ * Takes stock of the nodes for {@code kvctl doctor}. Picks the node that has the most up-to-date
+ * member list, and classifies each node as up, silent (not answering), wiped (its data is lost) and
+ * so on.
  */
 final class Census {
 
@@ -80,8 +81,8 @@ final class Census {
     }
 
     /**
-     * The facts of the node with the most up-to-date view of the membership; the protobuf default
-     * instance if no node knows the membership.
+     * The state reported by the node that has the most up-to-date member list. If no node has a
+     * member list, returns an empty message (protobuf's default instance).
      */
     MemberFacts reference() {
         return reference;
@@ -188,9 +189,9 @@ final class Census {
     }
 
     /**
-     * Whether some node reports that member {@code id} was wiped, and so rejects that member. The
-     * report is ignored if the member itself has answered the doctor, from a data directory that
-     * the cluster has accepted.
+     * Whether some node refuses member {@code id} because that member has lost its data (was
+     * wiped). Always false if the member itself has answered the doctor and runs on a data
+     * directory that the cluster has accepted.
      */
     private boolean isRefused(String id) {
         boolean isEstablished =
@@ -210,8 +211,9 @@ final class Census {
     }
 
     /**
-     * Whether an inspected data directory has none of its member's data: the directory is empty or
-     * missing, or a peer has rejected it as a different disk.
+     * Whether a data directory that {@code kvd --inspect} examined has none of its member's data.
+     * That is so if the directory is empty or missing, or if a peer has found that the directory is
+     * not the one that the member had before.
      */
     static boolean isEmpty(DirectoryReport report) {
         return report.getContent() == DirectoryContent.DIRECTORY_CONTENT_EMPTY
@@ -220,9 +222,9 @@ final class Census {
     }
 
     /**
-     * Whether an inspected data directory is so damaged that its node can never serve again. Damage
-     * to its store of the cluster metadata (group 1) counts only if no node has answered, because a
-     * running member could repair that store.
+     * Whether a data directory that {@code kvd --inspect} examined is so damaged that its node can
+     * never serve again. Damage to the store that holds the cluster's metadata (group 1) counts
+     * only if no node has answered the doctor. Otherwise a running member could repair that store.
      */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)

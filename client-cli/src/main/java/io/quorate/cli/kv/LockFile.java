@@ -21,7 +21,10 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 record LockFile(Path path, FileChannel channel) implements AutoCloseable {
 
-    /** How long to wait for the lock. Ample, because its holder writes only a few bytes. */
+    /**
+     * How long to wait for the lock. This is ample, because a process holds the lock only to write
+     * a few bytes.
+     */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /**
@@ -86,8 +89,9 @@ record LockFile(Path path, FileChannel channel) implements AutoCloseable {
     }
 
     /**
-     * Deletes the file and releases the lock. Before the release, it writes a mark into the deleted
-     * file, so that a process that already has the file open sees that it was deleted.
+     * Deletes the lock file and releases the lock. Between those two steps, writes a marker byte
+     * into the deleted file. The marker tells any process that still has the file open that the
+     * file was deleted.
      */
     @Override
     public void close() throws IOException {

@@ -14,7 +14,8 @@ import java.util.Optional;
 /**
  * Runs one kvctl command per line, and keeps the connections open. Used by one thread.
  *
- * @param defaults maps each option's environment variable to the option's default value
+ * @param defaults default values for kvctl's options, keyed by the name of each option's
+ *     environment variable
  */
 record Shell(
         ShellCommand.Runner runner,

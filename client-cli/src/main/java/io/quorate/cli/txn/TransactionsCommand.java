@@ -64,10 +64,12 @@ public final class TransactionsCommand extends CommandGroup {
         }
 
         /**
-         * Lists the unfinished transactions that span consensus groups. If some groups have
-         * replicas on only some members, no single member is sure to know every transaction. In
-         * that case the lists of all members are merged. If no member returns a list, the request
-         * is sent once more through {@code client}, so that its exception tells the user why.
+         * Lists the unfinished transactions that span consensus groups.
+         *
+         * <p>If some groups have replicas on only some members, no single member is sure to know
+         * every transaction. This method then asks all members, and merges their lists. If all
+         * those requests fail, it asks once more through {@code client}, so that the user gets an
+         * error that gives the cause.
          */
         private List<Transactions.Open> open(KvClient client) {
             if (PlacedGroups.of(client).isEmpty())

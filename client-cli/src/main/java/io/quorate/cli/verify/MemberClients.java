@@ -42,7 +42,10 @@ final class MemberClients implements AutoCloseable {
 
         private volatile KvClient client;
 
-        /** The id of the first member that answered {@code client}; empty until one has. */
+        /**
+         * The id of the member that sent the first response to the current {@code client}; empty
+         * before that response.
+         */
         private String node;
 
         private Member(KvClient.Builder opener) {
@@ -94,7 +97,10 @@ final class MemberClients implements AutoCloseable {
 
     private final List<Member> members = new ArrayList<>();
 
-    /** Opens clients with the credentials and options of {@code client} but a short timeout. */
+    /**
+     * Opens one client per address. Each has the credentials and options of {@code client}, except
+     * for a short timeout.
+     */
     MemberClients(KvClient client, List<String> addresses) {
         Duration whole = Duration.ofNanos(client.options().timeoutNanos());
         Duration timeout = whole.compareTo(READ_TIMEOUT) < 0 ? whole : READ_TIMEOUT;

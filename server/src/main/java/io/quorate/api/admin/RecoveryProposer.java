@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Proposes the commands of a keyspace's recovery to group 1, one at a time, and then responds. Runs
- * on the event loop of group 1's leader.
+ * Proposes the commands of a keyspace's disaster recovery, one at a time, and then responds to the
+ * client. The commands go to group 1, the consensus group that lists all keyspaces. Runs on the
+ * event loop of that group's leader.
  *
- * @param isInEffect whether a command that was just applied has had its effect. If it has not, the
- *     call fails
+ * @param isInEffect tests whether a command that was just applied had its intended effect. If not,
+ *     the call fails
  */
 record RecoveryProposer(
         GroupContext context,

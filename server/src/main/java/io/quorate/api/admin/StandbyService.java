@@ -37,7 +37,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Describes the sites, and starts a switchover or a promotion. Runs on the event loop. */
+/**
+ * The gRPC service for standby sites. It describes the sites, and starts a switchover (a planned
+ * change of the primary site) or a promotion (a failover to a standby site). Runs on the event
+ * loop.
+ */
 record StandbyService(GroupContext context, StatusBuilder members, LocalGroups localGroups)
         implements StandbyGrpc.AsyncService {
 

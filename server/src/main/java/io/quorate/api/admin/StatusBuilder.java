@@ -68,9 +68,9 @@ record StatusBuilder(
     }
 
     /**
-     * The status for a user without the observe right. It omits the state digest, because a user
-     * could use that hash to test guesses of a value. It also omits the list of problems, because
-     * that names keyspaces.
+     * The status for a user without the {@code OBSERVE} right. It omits the hash of the store's
+     * contents, because a user could use that hash to test guesses of a value. It also omits the
+     * descriptions of the node's problems, because they name keyspaces.
      */
     static StatusResponse withoutDetails(StatusResponse status) {
         StatusResponse.Builder plain = status.toBuilder().clearDigest().clearProblems();
@@ -82,7 +82,7 @@ record StatusBuilder(
     /**
      * The status for a tenant (a user with its own default keyspace and no {@code OBSERVE} right).
      * It omits figures that would reveal other users' load: the size and fsync time of the node's
-     * journal, and the size of group 1's shared store.
+     * write-ahead log, and the store size of the consensus group that all users share (group 1).
      */
     StatusResponse forTenant(StatusResponse status) {
         StatusResponse.Builder own = status.toBuilder().clearJournalBytes().clearJournalSyncUs();
@@ -93,8 +93,8 @@ record StatusBuilder(
     /**
      * The members' names and client addresses, and nothing else.
      *
-     * @param port if present, the keyspace whose dedicated etcd ports are returned instead. A
-     *     member without such a port gets an empty address
+     * @param port the name of a keyspace. If present, each address is instead that of the member's
+     *     dedicated etcd port for this keyspace. A member without such a port gets an empty address
      */
     List<Member> clientAddresses(Optional<String> port) {
         List<Member> members = new ArrayList<>();
@@ -200,8 +200,9 @@ record StatusBuilder(
     }
 
     /**
-     * The phase of the membership change. Group 1, which holds the cluster's member list, reports
-     * the change as settled only after every group on this node has completed it.
+     * The phase of the current membership change. The consensus group that holds the cluster's
+     * member list (group 1) reports "settled" only after this node's other groups have completed
+     * the change too. Groups that run on only some members are not waited for.
      */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {

@@ -161,9 +161,10 @@ final class EtcdLeases {
     }
 
     /**
-     * Fails unless the caller may read all these keys. If this node's copy of the permissions
-     * denies a key, issues a real get for that key. The get refreshes the permissions before it
-     * fails, and records the denial in the audit log.
+     * Fails unless the caller has read permission for all these keys. If this node's copy of the
+     * permissions denies a key, this method makes an ordinary get of that key. The get refreshes
+     * the permissions first. If the key is still denied, the get fails and records the denial in
+     * the audit log.
      */
     private static CompletableFuture<Void> requireReadable(
             EtcdCall call, CallAuthorizer caller, List<Bytes> keys) {

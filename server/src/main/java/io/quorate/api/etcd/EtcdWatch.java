@@ -60,7 +60,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private Runnable requestProgress = () -> {};
     private long heldBytes;
 
-    /** The buffered bytes not yet reported to {@link #partial}, which enforces a memory limit. */
+    /**
+     * The bytes of buffered events that are not yet reported to {@link #partial}. That object
+     * limits the memory used for revisions that have not fully arrived.
+     */
     private long unreportedBytes;
 
     private long through;
@@ -92,7 +95,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                 this);
     }
 
-    /** Starts the watch. If its start revision is in the future, earlier events are dropped. */
+    /**
+     * Starts the watch. If the requested start revision is in the future, the underlying Quorate
+     * watch starts now, and the events before the requested revision are dropped.
+     */
     void start(EtcdKeys keys) {
         long start = request.getStartRevision();
         var watch =
@@ -112,9 +118,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Whether a watch that failed to open should be retried after an election. Opening needs a
-     * leader to confirm the caller's permissions. etcd's Go client reopens a watch after other
-     * errors, but never after "no leader", so a short election must not cause that error.
+     * Whether a watch that failed to open should be retried after an election. Opening a watch
+     * needs a leader to confirm the caller's permissions. Without the retry, a short election would
+     * give the client a "no leader" error. etcd's Go client reopens a watch after other errors, but
+     * never after that error.
      */
     private boolean waitsForElection(ErrorDetail refusal) {
         return !isCreated
@@ -182,8 +189,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * The watch that sends next on this stream: the one that is midway through a fragmented
-     * response, if there is one, and otherwise this watch.
+     * The watch that is next to send on this stream. If any watch has sent only some fragments of a
+     * response, that watch is next. Otherwise this watch is next.
      */
     EtcdWatch nextToSend() {
         return stream.nextToSend(this);
@@ -227,8 +234,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Sends the buffered events, in whole revisions only: after a reconnect, a client resumes at
-     * the revision after its last event. An oversized revision is sent in fragments.
+     * Sends the buffered events of the revisions that have fully arrived. A revision is not split
+     * between responses, because a client that reconnects resumes at the next revision and would
+     * miss the rest. The exception is an oversized revision, which is sent as responses marked as
+     * fragments.
      */
     private void sendEvents() {
         int whole = 0;
@@ -263,9 +272,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Handles the end of the underlying watch. A permanent error cancels only this watch, because
-     * etcd clients treat a canceled watch as final. Any other error fails the whole stream, because
-     * clients resume a broken stream at another member.
+     * Handles the end of the underlying Quorate watch. After a permanent error, only this etcd
+     * watch is canceled, and etcd clients do not retry a canceled watch. After any other error, the
+     * whole stream fails, which makes clients resume their watches at another member.
      */
     @Override
     public void ended(Optional<StatusRuntimeException> failure) {

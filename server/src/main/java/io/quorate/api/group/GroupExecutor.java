@@ -21,8 +21,8 @@ public final class GroupExecutor implements Executor {
     private final Executor pool;
 
     /**
-     * Tasks not yet submitted to the pool. The limit on open calls bounds this queue, because each
-     * call has at most one task at a time.
+     * Tasks not yet submitted to the pool. This queue needs no limit of its own: each client call
+     * has at most one task at a time, and the number of open calls is limited.
      */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 

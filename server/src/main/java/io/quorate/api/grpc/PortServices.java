@@ -103,7 +103,10 @@ final class PortServices {
         return RequestMarshaller.useIn(ServerInterceptors.interceptForward(service, inOrder));
     }
 
-    /** Builds the client port's server, where {@link RequestStreams} sees each call first. */
+    /**
+     * Builds the gRPC server of the client port. The {@link RequestStreams} interceptor sees each
+     * call before the other interceptors do.
+     */
     Server buildForClients(NettyServerBuilder builder) {
         Server server =
                 builder.addStreamTracerFactory(tracing)
@@ -157,9 +160,10 @@ final class PortServices {
     }
 
     /**
-     * Applies the limits for unauthenticated callers to etcd's API and to {@code MultiplexService},
-     * which carries many pipelines over one stream. Both read a request before the dispatcher
-     * authenticates its caller.
+     * Creates the limiter for unauthenticated callers of etcd's API and of
+     * {@code MultiplexService}, which carries many streams of batched operations over one gRPC
+     * stream. Both services need the limiter because they read a request before its caller is
+     * authenticated.
      */
     private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {
         return new UnauthenticatedLimiter(

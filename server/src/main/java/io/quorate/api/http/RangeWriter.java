@@ -13,9 +13,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * Writes the response of etcd's Range call as JSON, in parts if it is large. To save memory, a
- * large response may hold its trailing key-value pairs in serialized form, as unknown protobuf
- * fields; this class decodes them. Only one thread at a time may use an instance.
+ * Writes the response of etcd's Range call as JSON, in parts if the response is large.
+ *
+ * <p>To save memory, the last key-value pairs of a large response can arrive here still serialized,
+ * stored as unknown protobuf fields. This class decodes those pairs. Only one thread at a time may
+ * use an instance.
  */
 final class RangeWriter {
 

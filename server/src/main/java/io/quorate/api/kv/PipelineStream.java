@@ -20,10 +20,12 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * One pipeline: a stream of batches, whose operations go to the replica in the order sent. A read
- * waits until the writes before it are done, and a write until the reads before it are done, so
- * each takes effect in order. All operations that finish in one event loop iteration are answered
- * together. Runs on the event loop.
+ * Serves one pipeline: a streaming RPC in which the client sends batches of operations. The
+ * operations go to the replica in the order sent. So that they also take effect in that order, a
+ * read waits for the writes before it, and a write waits for the reads before it.
+ *
+ * <p>All operations that finish in one event loop iteration are answered together. Runs on the
+ * event loop.
  */
 final class PipelineStream implements StreamObserver<PipelineRequest> {
 
@@ -34,15 +36,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
-     * The reduced limit on a pipeline's pending bytes, which applies once half of the node's memory
-     * budget for requests is used. It slows pipelines down before other calls start to fail.
+     * The reduced limit on the bytes of this stream's pending requests. It applies once the node
+     * has used half of the memory that it allows for all requests. This slows down streams of
+     * batches before other calls start to fail for lack of memory.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
      * The stream delays gets while this many bytes of results wait for the client to read them. The
-     * limit is small because pipelines to other consensus groups can share the same gRPC stream.
-     * Their results would be stuck behind a large backlog of this pipeline's results.
+     * limit is small because this stream of batches can share one gRPC stream with the streams to
+     * other consensus groups. A large backlog here would delay those streams' results.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 
@@ -50,12 +53,17 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int LARGE_MAX = 16;
 
     /**
-     * How many bytes of transactions one event loop task validates: about 4,000 puts or deletes.
-     * The rest of a batch waits until the event loop has served its sockets.
+     * How many bytes of transactions are validated in one event loop task. That is enough for about
+     * 4,000 puts or deletes. The rest of a batch is validated in a later task, after the event loop
+     * has handled network I/O.
      */
     static final int TXN_BYTES_PER_TASK = 32 << 10;
 
-    /** An operation not yet validated and turned into a step, and the memory charged for it. */
+    /**
+     * An operation that is not validated yet, and so has no {@link PipelineStep}.
+     *
+     * @param bytes how much the operation counts toward the node's memory limit for requests
+     */
     private record Unchecked(PipelineOperation operation, int bytes) {}
 
     final Pipelines pipelines;
@@ -65,7 +73,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
-    /** The last batch's operations that are not validated yet. A later loop task validates them. */
+    /**
+     * The operations of the latest batch that are not validated yet. A later task on the event loop
+     * validates them.
+     */
     private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
 
     /** The operations that have not begun, in the order sent. */
@@ -75,9 +86,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The started get operations that may have to wait for memory for their results. They read the
-     * store in request order, which is also the order in which results are sent. Otherwise a later
-     * result could take the memory that an earlier result needs.
+     * The started gets that wait to read the store whenever there is no memory for their results.
+     * These gets read in request order, which is also the order in which results are sent.
+     * Otherwise a later get's result could take the memory that an earlier get needs.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -136,7 +147,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         int left = batch.getOperationsCount();
         for (PipelineOperation operation : batch.getOperationsList()) {
             int bytes = operation.getSerializedSize() + CallMeter.OPERATION_BYTES;
-            // Charge the parsed batch's memory to its last operation, which is answered last.
+            // Count the memory of the parsed batch as part of the batch's last operation. The
+            // memory then stays counted until the whole batch is answered.
             if (--left == 0) bytes += meter.parsedBytes();
             addPendingBytes(bytes);
             unchecked.add(new Unchecked(operation, bytes));
@@ -185,7 +197,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         requestBatch();
     }
 
-    /** Whether the keyspace of the next operation is known. If not, this starts its lookup. */
+    /**
+     * Whether the keyspace of the next operation is known. If not, starts looking up the keyspace.
+     */
     private static boolean isResolved(PipelineStep next) {
         if (!(next instanceof PipelineStep.Lookup lookup)) return true;
         lookup.begin();
@@ -193,8 +207,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the next operation's keyspace has been looked up. Replaces the lookup at the head
-     * of the queue with the operation itself, or with its refusal.
+     * Called when the next operation's keyspace has been looked up. During the lookup, a
+     * placeholder stood at the head of the queue. This method replaces the placeholder with
+     * {@code next}, which is either the operation or a step that reports why the operation was
+     * refused.
      */
     void resolved(PipelineStep next) {
         if (isClosed || end.isPresent()) return;
@@ -253,7 +269,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return false;
     }
 
-    /** Pauses this stream until the shared memory budget for responses has room again. */
+    /**
+     * Pauses this stream until there is room again in the memory for unread responses, which the
+     * stream shares with other calls.
+     */
     private void waitForCapacity() {
         if (isWaitingForCapacity) return;
         isWaitingForCapacity = true;
@@ -276,9 +295,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the replica is fresh enough for a get's consistency level. Gets that can wait for
-     * memory read their keys in request order, so that no such get sees an older state than the get
-     * before it.
+     * Called when the replica is fresh enough for a get's consistency level. Some gets are delayed
+     * whenever there is no memory for their results. Those gets read their keys in request order,
+     * so that none of them sees an older state than the get before it.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;
@@ -326,9 +345,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Ends the stream because the operation {@code last} failed. Later writes may already have been
-     * passed to the replica, and are stopped before they reach the log. Otherwise they would take
-     * effect before the client's retry of {@code last}.
+     * Ends the stream because the operation {@code last} failed. Later writes that were already
+     * passed to the replica are stopped before they reach the log. Otherwise those writes would
+     * take effect out of order, before the client's retry of {@code last}.
      */
     void endAfter(PipelineStep last, StatusRuntimeException why) {
         lastIndex = Math.min(lastIndex, last.index);
@@ -336,8 +355,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Whether a write in progress may still be appended to the log. False once the stream is
-     * closed, or once an earlier operation has ended the stream.
+     * Whether a write in progress is still allowed to be appended to the log. False once the stream
+     * is closed, or once an earlier operation has ended the stream.
      */
     boolean mayBeDone(PipelineStep write) {
         return !isClosed && write.index <= lastIndex;
@@ -389,7 +408,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         unchecked.clear();
         waiting.clear();
         held.clear();
-        // Keep unfinished writes charged to the memory budget: the replica still holds them.
+        // Unfinished writes still count toward the node's memory limit for requests, because the
+        // replica still holds those writes in memory.
         int kept =
                 started.stream()
                         .filter(step -> !step.isDone() && step instanceof PipelineWrite)

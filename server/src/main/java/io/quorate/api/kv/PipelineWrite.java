@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** A put, a delete or a transaction of a pipeline. {@code T} is the type of its response. */
+/**
+ * A put, delete or transaction in a pipeline (the streaming RPC of batches). {@code T} is the type
+ * of the write's response.
+ */
 final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
 
     private final ClientWrite<T> write;
@@ -86,7 +89,10 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
         return stream;
     }
 
-    /** Ends the stream: no later write may reach the log while this write's outcome is unknown. */
+    /**
+     * Ends the stream, because this write's outcome is now unknown. Later writes of the stream must
+     * not reach the log in the meantime.
+     */
     @Override
     public void leadershipEnded() {
         stream.endAfter(this, stream.group.failures().of(new Failure.NotLeader(Optional.empty())));
@@ -104,11 +110,13 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Normally the stream continues. The error
-     * then tells the client not to retry, because later operations may already have taken effect.
+     * Reports a write that the state machine rejected. Normally the stream continues, and the error
+     * tells the client not to retry the write, because later operations might already have taken
+     * effect.
      *
-     * <p>A client can ask that its exactly-once writes apply in the order of their sequence
-     * numbers. If such a write is rejected because an earlier number is missing, the stream ends.
+     * <p>The stream ends in one case: the write was rejected because a write with an earlier
+     * sequence number is missing. This happens only to a client that has asked for its exactly-once
+     * writes to be applied in the order of their sequence numbers.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -42,9 +42,13 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
      * replica.
      *
-     * <p>The caller passes in the limits ({@code keyspace}) and the replica set ({@code decided}),
-     * because the replica's own copies of these settings may be stale. Group 1 (the metadata group)
-     * applies a change of the settings first, and the replica learns of it a moment later.
+     * <p>The caller passes in the keyspace's settings, because the replica's own copy can be stale.
+     * A change of the settings is applied first by the consensus group that holds the cluster's
+     * metadata (group 1), and reaches the replica a moment later.
+     *
+     * @param keyspace supplies the keyspace's limits
+     * @param decided the replicas and quorum settings that group 1 has recorded, if known. They are
+     *     used if they are newer than the replica's copy
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
@@ -59,8 +63,8 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
     }
 
     /**
-     * The nodes that are down and so block a change of the ring (the keyspace's replica set).
-     * Adding or removing a replica, or changing the settings, needs all of the ring's nodes to be
+     * The nodes that block an ongoing change of a quorum keyspace because they are down. Adding or
+     * removing a replica, or changing the quorum settings, needs every old and new replica to be
      * up.
      */
     private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
@@ -81,7 +85,10 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
                 .toList();
     }
 
-    /** The protobuf form of a ring. It omits the secret key that signs causal contexts. */
+    /**
+     * The protobuf form of a quorum keyspace's replicas and quorum settings. It omits the secret
+     * key that signs the causal contexts (version tokens) given to clients.
+     */
     public static RingDescription.Builder toWire(Ring ring) {
         var description =
                 RingDescription.newBuilder()

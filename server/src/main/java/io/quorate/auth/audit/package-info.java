@@ -1,6 +1,7 @@
 /**
- * The audit log: a line of JSON for each call, and for each operation of a pipeline. This package
- * must not know how callers are authorized, and never writes a value or a secret.
+ * The audit log: a line of JSON for each call, and for each operation in a pipeline (the streaming
+ * RPC of batches). This package must not know how callers are authorized, and never logs a key's
+ * value or a secret.
  *
  * <p>Start reading at {@link io.quorate.auth.audit.AuditedCall}, then {@code AuditFile}.
  */

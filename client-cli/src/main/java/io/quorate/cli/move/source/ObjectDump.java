@@ -26,8 +26,9 @@ final class ObjectDump {
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease", MORE_VALUES);
 
     /**
-     * The most bytes that a dump may hold for the concurrent values of one key. No quorum keyspace
-     * accepts that much.
+     * The most bytes that a dump is allowed to hold for the concurrent values (siblings) of one
+     * key. The limit rejects no importable key, because no quorum keyspace accepts that much for a
+     * key.
      */
     private static final int SIBLING_BYTES_MAX = 8 << 20;
 

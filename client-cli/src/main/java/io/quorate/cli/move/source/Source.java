@@ -34,6 +34,10 @@ public interface Source extends Closeable {
     /** Validates the source as far as possible, before the import stores its first key. */
     Checked check(BooleanSupplier isInterrupted) throws IOException;
 
-    /** Passes each key with this prefix to the sink, resuming at a checkpoint. Returns warnings. */
+    /**
+     * Passes each key with this prefix to the sink, and returns warnings for the user.
+     *
+     * @param after the progress of an earlier run; reading resumes after that position
+     */
     List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException;
 }
