@@ -36,7 +36,8 @@ final class KeyspaceSelection {
 
     /**
      * Whether the latest request must be refused, with an error that tells the client to name the
-     * keyspace. True if the request named no keyspace and {@link #isMisrouted} is set.
+     * keyspace. True if the request named no keyspace, and went to the default consensus group
+     * although the selected keyspace is stored in another group.
      */
     private boolean needsName;
 
@@ -47,8 +48,8 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Whether a keyspace may be selected for this call: the call has the keyspace header, or at
-     * least one user has a default ("home") keyspace of their own.
+     * Whether this call could have a default keyspace for its requests that name none. True if the
+     * call has the keyspace header, or at least one user has their own default ("home") keyspace.
      */
     boolean isPossible() {
         return isPossible;

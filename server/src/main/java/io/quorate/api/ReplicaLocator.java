@@ -33,7 +33,9 @@ public record ReplicaLocator(
         Predicate<NodeId> isInOtherSite,
         Supplier<Zones> zones) {
 
-    /** The group's leader, if one has reported and this node is connected to it. */
+    /**
+     * The group's leader, if a node has reported that it leads and this node is connected to it.
+     */
     Optional<NodeId> leader(GroupId group, ReplicaSet replicas) {
         return reports.leader(group, replicas)
                 .map(NodeReports.Leader::node)

@@ -73,8 +73,10 @@ final class BackupFetchCommand extends KvctlCommand {
     }
 
     /**
-     * Checks the backup's unencrypted copy {@code plain}, and returns the revision of consensus
-     * group 1 in that copy.
+     * Checks the integrity of a downloaded backup, and returns the revision of its consensus group
+     * 1 (the group that stores the members, users and default keyspace).
+     *
+     * @param plain the backup's unencrypted local copy
      */
     private static long check(Entry backup, Path plain) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(plain))) {

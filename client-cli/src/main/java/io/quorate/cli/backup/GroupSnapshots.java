@@ -69,7 +69,10 @@ final class GroupSnapshots implements AutoCloseable {
         return held.get(Groups.FIRST).part();
     }
 
-    /** The consensus groups other than group 1: each group's number, and its keyspace's name. */
+    /**
+     * The consensus groups besides group 1 (the metadata group), as a map from each group's number
+     * to its keyspace's name.
+     */
     SortedMap<Integer, String> others() {
         var others = new TreeMap<>(first().otherGroups());
         others.keySet().removeAll(first().rings());
@@ -91,9 +94,9 @@ final class GroupSnapshots implements AutoCloseable {
      * The pairs of groups whose snapshots disagree about the transactions that span both groups.
      * Deleted groups are ignored.
      *
-     * <p>The backup covers only the groups that existed when group 1 was snapshotted. A group
-     * created later is missing from the backup, so any transaction with that group counts as a
-     * disagreement.
+     * <p>The list of groups to back up comes from the snapshot of group 1 (the metadata group). A
+     * group created after that snapshot is missing from the backup, so any transaction with that
+     * group counts as a disagreement.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();
@@ -117,7 +120,10 @@ final class GroupSnapshots implements AutoCloseable {
                 : 0;
     }
 
-    /** Releases the snapshots of all groups except the given ones and group 1. */
+    /**
+     * Releases all snapshots except those of the given groups and of group 1, which stores the
+     * cluster's metadata.
+     */
     void retain(Set<Integer> groups) {
         for (int group : List.copyOf(held.keySet())) {
             if (group != Groups.FIRST && !groups.contains(group)) held.remove(group).close();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The options that describe the cluster which a restore begins. kvd checks their values. */
+/** The options that describe the new cluster that a restore creates. kvd checks their values. */
 final class NewClusterOptions {
 
     enum Engine {
@@ -97,8 +97,8 @@ final class NewClusterOptions {
 
     /**
      * The kvd flags for the trial restore, which checks a backup on this machine. The flags make
-     * kvd act as the new cluster's first member, so that kvd also validates the options of this
-     * class.
+     * kvd act as the new cluster's first member, so that kvd also validates the options that
+     * describe the new cluster.
      *
      * @throws IllegalArgumentException if the members are malformed
      */
@@ -141,8 +141,9 @@ final class NewClusterOptions {
                 initialLearners
                         .map(names -> List.of(names.strip().split("\\s*,\\s*", -1)))
                         .orElseGet(() -> savedLearners(saved, addresses));
-        // A member that is not in the backup needs a site (data center). Use the site of the voters
-        // that are kept from the backup, or the new member would form a site of its own.
+        // A member that is not in the backup needs a site (data center). Give it the site of the
+        // voters that are kept from the backup. Otherwise the new member would form a site of its
+        // own.
         String primarySite =
                 saved.stream()
                         .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())
@@ -160,8 +161,8 @@ final class NewClusterOptions {
     }
 
     /**
-     * The new cluster's learners: the members that are learners in the backup. Empty if the new
-     * cluster would otherwise have no voter.
+     * The new cluster's learners: the members that are learners in the backup. If that would leave
+     * the new cluster without a voter, returns no learners.
      */
     private static List<String> savedLearners(List<Member> saved, Map<String, Address> addresses) {
         List<String> learners = saved.stream().filter(Member::isLearner).map(Member::id).toList();

@@ -15,8 +15,10 @@ public final class Escapes {
     private Escapes() {}
 
     /**
-     * Reads an escape. {@code at} is the index after the backslash. {@code error} makes the
-     * exception for an invalid escape from its message.
+     * Decodes one backslash escape.
+     *
+     * @param at the index in the text just after the backslash
+     * @param error creates the exception to throw for an invalid escape, given the error message
      */
     public static <E extends Exception> Read read(String text, int at, Function<String, E> error)
             throws E {

@@ -32,8 +32,9 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
     }
 
     /**
-     * A client for the consensus group that hosts the {@code --keyspace} keyspace. Fails if that
-     * keyspace is unknown. Returns {@code client} if the option is not on the command line.
+     * A client for the consensus group that hosts the keyspace named by {@code --keyspace}. Fails
+     * if that keyspace is unknown. Returns the given client unchanged if the option is not on the
+     * command line.
      */
     public final KvClient inGroup(KvClient client) {
         return namesKeyspace() ? client.inGroup(client.groups().of(globals().keyspace())) : client;

@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import java.util.List;
 import java.util.Set;
 
-/** The option of a command that can work in several keyspaces at once. */
+/** The {@code --keyspaces} option, for commands that can work in several keyspaces at once. */
 public final class KeyspacesOption {
 
     @Option(
@@ -20,7 +20,7 @@ public final class KeyspacesOption {
         return !names.isEmpty();
     }
 
-    /** The keyspaces of {@code --keyspaces}, or else the one of {@code --keyspace}. */
+    /** The keyspaces named by {@code --keyspaces}, or else the keyspace of {@code --keyspace}. */
     public List<String> of(Subcommand command) {
         if (!areNamed()) return List.of(command.globals().keyspace());
         if (command.isGiven("--keyspace"))

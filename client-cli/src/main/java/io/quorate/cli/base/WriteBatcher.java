@@ -40,9 +40,10 @@ public final class WriteBatcher {
     private boolean isPartlyDone;
 
     /**
-     * Creates a batcher. {@code partitions} looks up how the keyspace is partitioned. It is called
-     * only if the cluster rejects a batch as unsupported, which happens if the batch spans
-     * partitions.
+     * Creates a batcher.
+     *
+     * @param partitions looks up how the keyspace is partitioned. Called only if the cluster
+     *     rejects a batch as unsupported, which happens if the batch spans partitions
      */
     public WriteBatcher(Kv store, Supplier<Optional<Partitioning>> partitions) {
         this.store = store;
@@ -71,8 +72,9 @@ public final class WriteBatcher {
     }
 
     /**
-     * Adds a write of one key. {@code onResult} receives the write's result after the batch that
-     * contains it has been applied.
+     * Adds a write of one key to the pending batch.
+     *
+     * @param onResult receives the write's result after its batch has been applied
      */
     public void add(Bytes key, int bytes, Txn.Operation write, Consumer<TxnResult.Each> onResult) {
         boolean isFull =

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClosedLoop {
 
-    /** The highest latency that the histogram records, with three significant digits. */
+    /**
+     * The highest latency that the histogram records; longer requests count as this value. The
+     * histogram keeps three significant digits of each latency.
+     */
     private static final long LATENCY_MAX_NANOS = 60_000_000_000L;
 
     private enum Phase {
@@ -127,8 +130,9 @@ public final class ClosedLoop {
         private boolean endedWithin;
 
         /**
-         * Issues the next request. If a request completes before the call that issued it returns, a
-         * loop issues the following request, because recursion could overflow the stack.
+         * Issues the next request. A request can complete synchronously, inside
+         * {@code target.issue}. This method then loops to issue the following request, because
+         * issuing it from the completion callback would recurse and could overflow the stack.
          */
         private void issue() {
             issuing = true;

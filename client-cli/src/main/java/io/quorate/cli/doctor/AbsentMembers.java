@@ -29,8 +29,10 @@ final class AbsentMembers {
     private AbsentMembers() {}
 
     /**
-     * Returns the findings about absent and removed members. Given some member ids, {@code ifGone}
-     * returns the steps that the doctor would advise if those members were permanently gone too.
+     * Returns the findings about absent and removed members.
+     *
+     * @param ifGone takes member ids, and returns the steps that the doctor would advise if those
+     *     members were also permanently gone
      */
     static List<Finding> of(ClusterView cluster, Function<List<String>, List<Step>> ifGone) {
         List<Finding> findings = new ArrayList<>();
@@ -41,7 +43,7 @@ final class AbsentMembers {
         return findings;
     }
 
-    /** The only finding of a diagnosis in which no node has reported the cluster's membership. */
+    /** The doctor's only finding if no node has reported who the cluster's members are. */
     static Finding noAnswer(ClusterView cluster) {
         Facts facts = cluster.facts;
         String why =
@@ -178,9 +180,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Advice for a member that cannot serve although its data is not lost: how to fix the problem
-     * that its {@code kvd --inspect} report shows. Empty if there is no report, or the report shows
-     * no such problem.
+     * Advice for a member that cannot serve although its data is not lost. The advice says how to
+     * fix the problem in the member's {@code kvd --inspect} report. Empty if there is no report, or
+     * the report shows no such problem.
      */
     private static Optional<String> obstacle(ClusterView cluster, String id) {
         for (DirectoryReport report : cluster.facts.inspected()) {
@@ -278,8 +280,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Whether a removed member has run a recovery of its own, and so keeps working as a separate
-     * cluster (split brain).
+     * Whether a removed member now runs as a separate cluster (split brain), because disaster
+     * recovery was run on that member. The sign is that the member has a leader, and is on a
+     * timeline that this cluster does not know.
      */
     private static boolean hasForked(ClusterView cluster, Node node) {
         List<Long> own = node.facts().getHistoriesList();

@@ -29,10 +29,10 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // If some endpoint is a member's advertised address, assume that the operator has used
-        // advertised addresses for all members. Endpoints can then be matched to members by
-        // address. Otherwise the endpoints may be aliases, so guard() can only compare the number
-        // of silent endpoints with the number of absent nodes.
+        // If any endpoint is a member's advertised address, assume that the operator gave
+        // advertised addresses for all members. An endpoint that does not answer can then be
+        // matched to its member by address. Otherwise the endpoints could be aliases, so guard()
+        // can only compare two counts: endpoints that do not answer, and absent nodes.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -44,10 +44,11 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
     }
 
     /**
-     * Adds a precaution to the steps that give up the absent members. If there are more silent
-     * endpoints than absent nodes, adds a first step that starts all nodes. Otherwise, adds a
-     * warning to each step that loses data, naming the nodes to which the doctor assumes the silent
-     * endpoints belong.
+     * Guards the doctor's advice to give up on absent members, because an endpoint that does not
+     * answer could be an unknown member with newer data. If such endpoints outnumber the absent
+     * nodes, prepends a step that starts all nodes. Otherwise the doctor assumes that the endpoints
+     * belong to the absent nodes, and each step that loses data gets a warning that states this
+     * assumption.
      */
     List<Step> guard(List<Step> steps) {
         if (addresses.isEmpty()) return steps;

@@ -27,8 +27,8 @@ record PartitionReport(List<Row> rows) {
     private static final int FACTOR = 3;
 
     /**
-     * A partition with fewer bytes than this, or fewer writes per second than {@link #WRITES_MIN},
-     * is never reported as an outlier: such small numbers vary widely by chance.
+     * A partition with fewer bytes than this is never reported as too large, because such small
+     * numbers vary widely by chance. {@link #WRITES_MIN} is the same threshold for the write rate.
      */
     private static final long BYTES_MIN = 1 << 20;
 

@@ -58,9 +58,9 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs {@code work} against a single partition of the keyspace: the one stored by the given
-     * consensus group. If {@code store} is a session, the work runs in that session and advances
-     * the session token.
+     * Runs the given function against one partition of the keyspace: the partition that the given
+     * consensus group stores. If {@code store} is a session, the function runs in that session and
+     * advances the session token.
      */
     final <T> T inPartition(Kv store, int group, Function<Kv, T> work) {
         KvClient partition = client.onlyPartitionIn(group);

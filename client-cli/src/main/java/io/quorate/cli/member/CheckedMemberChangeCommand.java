@@ -17,8 +17,11 @@ import java.util.function.Function;
 abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
 
     /**
-     * A membership change: the text for {@link #summary}, the call that requests the change, and
-     * the call that checks it for {@code --dry-run}.
+     * One change of the cluster's membership.
+     *
+     * @param summary describes the change to the user
+     * @param request asks the cluster to make the change
+     * @param check asks the cluster only to check the change, for {@code --dry-run}
      */
     record Change(
             String summary,

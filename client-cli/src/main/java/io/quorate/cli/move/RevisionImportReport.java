@@ -37,7 +37,7 @@ final class RevisionImportReport implements RevisionImport.Listener {
         this.keyspace = command.keyspace();
     }
 
-    /** Returns the exit code. */
+    /** Runs the import from etcd, prints its progress and result, and returns the exit code. */
     int run(Keyspaces keyspaces, EtcdAccess access, Goal goal) throws IOException {
         KeyspaceState state = keyspaces.state(keyspace);
         Optional<RevisionImport> begun = Optional.empty();

@@ -104,7 +104,10 @@ public final class RewindCommand extends MoveCommand {
         return run.count(Action.CONFLICT) == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    /** Prints what happens to a key. A real run prints only skipped keys, on standard error. */
+    /**
+     * Prints what the rewind does to a key. Without {@code --dry-run}, prints only the skipped
+     * keys, on standard error.
+     */
     private void print(Action action, Bytes key) {
         if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
         String name = Text.lowerCase(action);

@@ -23,12 +23,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs concurrent clients against a cluster for a while, and records what they see. Failures are
- * part of the history. A write with an unknown outcome is recorded as never completed.
+ * Runs concurrent clients against a cluster for a while, and records their operations and results
+ * in a {@link History} for the consistency checkers. Failed operations are recorded too. A write
+ * with an unknown outcome is recorded as never completed.
  */
 public final class WorkloadRun extends WorkloadDriver<History> {
 
-    /** By default a run ends after this many operations: about 200 MiB of history. */
+    /** By default a run ends after this many operations, whose records take about 200 MiB. */
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
@@ -98,7 +99,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public WorkloadRun(KvClient client, Settings settings, Runnable pace) {
         super(client.with(client.options().withConsistency(Consistency.LINEARIZABLE)), settings);
         this.pace = pace;
-        // Use half as many lists as plain keys, so that several clients append to one list.
+        // Use only half as many list-valued keys as plain keys, so that several clients append to
+        // the same list.
         this.lists = new ListNames(Math.max(1, settings.keys() / 2));
     }
 
@@ -202,7 +204,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         return Optional.of("the last reads failed, which show lost writes");
     }
 
-    /** Why a history proves nothing; empty if it has at least one acknowledged write. */
+    /**
+     * Why the recorded operations are not enough for a verdict on consistency; empty if they
+     * include at least one acknowledged write.
+     */
     public static Optional<String> whyInconclusiveOf(History seen) {
         boolean hasWritten =
                 seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());
@@ -241,8 +246,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
         private int steps;
 
         /**
-         * Creates a client. The history records it as client {@code number}, counted from 0, and
-         * its session as {@code number + 1}.
+         * Creates a client. Its operations are recorded with client id {@code number}, counted from
+         * 0, and session id {@code number + 1}.
          */
         Client(
                 int number,
@@ -259,7 +264,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
             scenarios.add(new LockClient(number, client, executor, recorder)::lockAndWrite);
             scenarios.add(bursts::createExactlyOnce);
             scenarios.add(bursts::pipelineExactlyOnce);
-            // Each client takes these scenarios in turn, but starts at a different one.
+            // Each client cycles through these scenarios, starting at a position that depends on
+            // the client's number.
             Collections.rotate(scenarios, -number);
         }
 

@@ -71,7 +71,10 @@ final class EtcdHandlers {
         return (Handler<Q, A>) handlers.getOrDefault(method.getFullMethodName(), refusal);
     }
 
-    /** See {@link EtcdLocks#stop}. */
+    /**
+     * Fails all calls that wait for a lock, because this member is stopping. See
+     * {@link EtcdLocks#stop}.
+     */
     CompletableFuture<Void> endLockWaits() {
         return locks.stop();
     }
@@ -191,7 +194,10 @@ final class EtcdHandlers {
                         call.waits().isAdmitted().thenCompose(_ -> serve.apply(call, request)));
     }
 
-    /** Like {@link #ofData}, for a read that needs no leader. */
+    /**
+     * Registers a unary method that reads without needing a leader. Like {@link #ofData}, but each
+     * call first waits for {@link ReplicaWaits#isAdmittedLocally}.
+     */
     private <Q, A extends Message> void ofLocalData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         unary(
@@ -251,7 +257,10 @@ final class EtcdHandlers {
         handlers.put(method.getFullMethodName(), handler);
     }
 
-    /** Wraps a stream's listener, so that the call ends with the stream. */
+    /**
+     * Wraps a stream's listener, so that {@link EtcdCall#end} runs when the gRPC stream completes
+     * or is cancelled.
+     */
     private static <Q> ServerCall.Listener<Q> ending(
             EtcdCall call, ServerCall.Listener<Q> listener) {
         return new SimpleForwardingServerCallListener<>(listener) {

@@ -70,7 +70,7 @@ public final class EtcdMethods {
 
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
-    /** The specs of the forwarded methods, by their full names. */
+    /** The {@link MethodSpec} of each etcd method that can be forwarded, by full method name. */
     private static final Map<String, MethodSpec<?>> FORWARDED =
             SERVICES.stream()
                     .flatMap(service -> service.getMethods().stream())
@@ -104,8 +104,8 @@ public final class EtcdMethods {
     }
 
     /**
-     * Whether a client may call this method before it signs in. At that point its user is unknown,
-     * and so is the keyspace that the user's calls go to by default.
+     * Whether a client may call this method before it signs in. Such a method cannot depend on a
+     * keyspace, because a call's default keyspace depends on the user, who is still unknown.
      */
     static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
         return BEFORE_SIGN_IN.contains(method.getBareMethodName());

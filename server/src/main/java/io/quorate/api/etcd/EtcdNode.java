@@ -14,12 +14,13 @@ import io.quorate.etcd.Etcd;
 import java.util.UUID;
 
 /**
- * This node as an etcd call sees it: the call's keyspace, its replica, and the call's route.
+ * The context of one etcd call on this node: the call's keyspace, the local replica that the call
+ * uses, and where the call runs.
  *
- * @param first the local replica of group 1, which stores the users
- * @param group the local replica of the keyspace's group, or that of group 1 if this node does not
- *     serve the keyspace's group
- * @param route where the {@link Router} has decided that the call runs
+ * @param first the local replica of consensus group 1, which stores the users
+ * @param group the local replica of the keyspace's group; if this node does not serve that group,
+ *     the local replica of group 1
+ * @param route where the call runs, as decided by the {@link Router}
  */
 record EtcdNode(
         EventLoop loop,
@@ -54,7 +55,10 @@ record EtcdNode(
                 version);
     }
 
-    /** Whether the whole call is forwarded to a replica, and not translated on this node. */
+    /**
+     * Whether this node forwards the etcd call unchanged to a node that has a replica of the
+     * keyspace, instead of translating the call into Quorate's API itself.
+     */
     boolean forwards() {
         return route == EtcdRoute.REPLICA;
     }
@@ -68,12 +72,14 @@ record EtcdNode(
         return group.availability();
     }
 
-    /** The numeric etcd id for a member's name. It is never 0, which means none. */
+    /**
+     * The numeric etcd id for a member's name. The id is never 0, which etcd uses for "no member".
+     */
     static long memberId(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
     }
 
-    /** The revision that this node has applied. */
+    /** The revision that this node has applied in the keyspace; 0 if it has no replica of it. */
     long revision() {
         return isLocal() ? group.state.revision() : 0;
     }

@@ -27,7 +27,7 @@ public sealed interface ReadLevel {
     /**
      * Set to true to serve a read-only transaction or a lease listing as an eventual read from the
      * local replica. Those requests have no consistency level field, so the etcd API passes the
-     * choice in the gRPC context. No other code sets this key.
+     * choice in the gRPC context. Only the etcd API sets this context key.
      */
     Context.Key<Boolean> IS_LOCAL = Context.keyWithDefault("is-local", false);
 
@@ -110,7 +110,7 @@ public sealed interface ReadLevel {
         }
     }
 
-    /** The state at a revision. */
+    /** A read of the state as it was at a given revision. */
     record AtRevision(long revision) implements ReadLevel {
 
         private static AtRevision of(RequestContext context) {

@@ -45,8 +45,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Translates KV requests, whether sent as single calls or in pipelines, into state machine commands
- * and reads. Each method throws a gRPC error for an invalid request.
+ * Translates KV requests into state machine commands and reads. A request arrives as a single call,
+ * or in a batch on the streaming {@code Pipeline} RPC. Each method throws a gRPC error for an
+ * invalid request.
  */
 final class KvRequests {
 

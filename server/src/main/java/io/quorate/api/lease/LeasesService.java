@@ -87,7 +87,10 @@ public final class LeasesService implements LeasesGrpc.AsyncService {
         return new KeepAliveStream(call);
     }
 
-    /** Ends all keep-alive streams. An idle stream would keep a deleted group's state in memory. */
+    /**
+     * Ends all lease keep-alive streams. Otherwise an idle stream would keep this consensus group's
+     * state in memory after the group is deleted.
+     */
     public void stop() {
         List.copyOf(streams).forEach(stream -> stream.refuse(new Failure.ShuttingDown()));
     }

@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers a describe-keyspace request from a Java client older than 0.5.0, for a keyspace that was
- * created with an initial revision above 0. Until the keyspace's first write, the response reports
- * revision 0, as a 0.4.0 server does. Otherwise the kvctl tool of those releases would conclude
- * that the keyspace has been written to, and would refuse an import that preserves revisions.
+ * A workaround for Java clients older than 0.5.0 that describe a keyspace which was created with an
+ * initial revision above 0. Until the keyspace's first write, the response reports revision 0, as a
+ * 0.4.0 server does. Given the true revision, a kvctl older than 0.5.0 would conclude that the
+ * keyspace has been written to, and would refuse an import that preserves revisions.
  *
- * <p>This applies only to requests that go to group 1 (the metadata group) and have no {@code
- * context} field. Clients send two other kinds of describe request, and both get the true revision.
- * The first kind looks up which group holds the keyspace, and has a {@code context}. The second
- * kind comes from a client-side cache, and goes to the keyspace's own group. The cache would
+ * <p>The workaround applies only to requests that go to group 1 (the metadata group) and have no
+ * {@code context} field. Clients send two other kinds of describe request, and both get the true
+ * revision. The first kind looks up which group holds the keyspace, and has a {@code context}. The
+ * second kind comes from a client-side cache, and goes to the keyspace's own group. The cache would
  * interpret a lower revision as lost writes.
  */
 record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest request) {
@@ -38,8 +38,9 @@ record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest re
     }
 
     /**
-     * Serves the call after a linearizable read in group 1, because this node may not know yet that
-     * the keyspace was deleted and recreated under the same name.
+     * Serves the call. First catches up with the cluster's metadata (group 1) by a linearizable
+     * read, because this node might not know yet that the keyspace was deleted and recreated under
+     * the same name.
      */
     void serve(SplitCall<KeyspaceResponse> call) {
         var any = DescribeKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).build();

@@ -7,7 +7,7 @@ package io.quorate.core.planner;
  */
 public record DiskUsage(long usedBytes, long freeBytes) {
 
-    /** A disk about which nothing is known. It has room for everything. */
+    /** The usage of a disk about which nothing is known. Such a disk is assumed to have room. */
     public static final DiskUsage UNKNOWN = new DiskUsage(0, 1L << 52);
 
     /**

@@ -93,9 +93,9 @@ public final class MovePlanner {
     }
 
     /**
-     * Chooses the node whose replica to remove from a group that has too many. Learners are removed
-     * first. In a tie the leader is kept. This matters after the replicas' data has diverged: the
-     * operator chooses which data to keep by making a replica with that data the leader.
+     * Chooses which node loses its replica, in a group that has too many replicas. Learners are
+     * removed first. In a tie, the leader is kept. So if the replicas' data has diverged, the
+     * operator can choose which data survives, by making a replica with that data the leader.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

@@ -24,7 +24,7 @@ final class ReplicaBalancer {
     private final ClusterState cluster;
     private final NodeLoads loads;
 
-    /** The groups that may still get a move in this plan. */
+    /** The groups for which this plan can still add a move. Each group gets at most one move. */
     private final SortedMap<GroupId, GroupReplicas> movable = new TreeMap<>();
 
     ReplicaBalancer(SitePlan plan) {
@@ -47,7 +47,10 @@ final class ReplicaBalancer {
         balance();
     }
 
-    /** Moves a replica of each group that could be in more zones, or on more hosts. */
+    /**
+     * Plans one replica move for each group whose replicas could be spread over more zones or more
+     * hosts.
+     */
     private void widenSpreads() {
         FailureDomains widest = cluster.domains(cluster.nodes().keySet());
         for (GroupId group : List.copyOf(movable.keySet())) {
@@ -97,11 +100,10 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The loop below fills the node with the fewest replicas first. That node can be unable to
-        // take all its replicas now, because other moves must finish first. The source nodes of its
-        // postponed moves then go into this set, and the rest of the loop takes no replica from
-        // those sources. Otherwise their spare replicas would go to a fuller node, and would have
-        // to move a second time later.
+        // The loop below gives replicas to the emptiest nodes first. Some moves to a node have to
+        // be postponed until other moves finish. This set holds the source nodes of the postponed
+        // moves, and the rest of the loop takes no replica from them. Otherwise their spare
+        // replicas would go to a fuller node now, and would have to move again later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
@@ -112,7 +114,11 @@ final class ReplicaBalancer {
         }
     }
 
-    /** The possible moves to node {@code to} that would even out the nodes' replica counts. */
+    /**
+     * The possible moves to the given node that would even out the nodes' replica counts.
+     *
+     * @param promised the nodes from which no replica must be taken
+     */
     private List<WantedMove> offersTo(NodeId to, Set<NodeId> promised) {
         List<WantedMove> offers = new ArrayList<>();
         int least = loads.replicas(to) + 2;

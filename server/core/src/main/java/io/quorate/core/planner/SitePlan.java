@@ -18,7 +18,7 @@ final class SitePlan {
     final SiteState site;
     final ClusterState cluster;
 
-    /** The nodes' loads, with the moves that are planned so far. */
+    /** The load on each node, including the effect of the moves planned so far. */
     final NodeLoads loads;
 
     /** The changes for all sites, with at most one for each group. */
@@ -63,7 +63,10 @@ final class SitePlan {
         obstacles.add(new MovePlan.Obstacle(group, reason, why));
     }
 
-    /** Begins a move to the best target, or records why there is none now. */
+    /**
+     * Chooses the best destination node for a move and begins the move, or records why the move
+     * cannot begin now.
+     */
     void moveToBest(WantedMove move) {
         List<NodeId> nodes = move.replicas().nodes();
         List<NodeId> staying = move.staying();
@@ -80,10 +83,10 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // Consider only the best destinations: those that spread the group over the most zones
-            // and hosts. A repair takes any best destination that is not busy with other moves. All
-            // other moves also require the destination to have the fewest replicas, and wait while
-            // every such destination is busy.
+            // Consider only the destinations that spread the group over the most zones and hosts. A
+            // repair is urgent, so it takes any of these nodes that is not busy with other moves.
+            // Any other move takes only a node with the fewest replicas among them, and waits while
+            // all such nodes are busy.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =
