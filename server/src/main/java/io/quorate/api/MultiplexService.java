@@ -48,7 +48,10 @@ public final class MultiplexService {
         return stream;
     }
 
-    /** Ends each stream once its pipelines have sent their pending results. */
+    /**
+     * Ends each multiplexed stream, once the {@code Kv.Pipeline} calls that it carries have sent
+     * their pending results.
+     */
     public void stop() {
         for (MultiplexedStream stream : List.copyOf(streams))
             stream.endWith(errors.of(new Failure.ShuttingDown()));

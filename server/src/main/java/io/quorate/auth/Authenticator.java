@@ -135,10 +135,11 @@ final class Authenticator {
     }
 
     /**
-     * The caller that this credential identifies; empty if the credential is not valid now. This
-     * method does not notice that a sign-out or a password change has revoked the credential. Each
-     * revocation raises a counter of the user, its generation. The later authorization step refuses
-     * a caller whose generation is out of date.
+     * The caller that this credential identifies; empty if the credential is not valid now.
+     *
+     * <p>This method does not detect that a sign-out or a password change has revoked the
+     * credential. Authorization detects that later. Each revocation increments a per-user counter
+     * (the "generation"), and authorization refuses a caller whose generation is out of date.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {

@@ -28,7 +28,10 @@ public final class Passwords {
 
     private static final long BUSY_MILLIS = 1_000;
 
-    /** A sign-in attempt whose password is in no cache, so checking it needs the slow hash. */
+    /**
+     * A sign-in attempt whose result is not cached, so the slow password hash must be computed to
+     * check it.
+     */
     private record Guess(Bytes hmac, String password, String hash, String address) {}
 
     private final int rounds;

@@ -111,9 +111,10 @@ final class RingBackup {
     }
 
     /**
-     * Returns a session token that covers all acknowledged writes; empty if too few replicas
-     * answer. While replicas are being moved, the number of replicas that serve reads changes, so a
-     * failed read is retried until the move ends or the timeout expires.
+     * Returns a session token that records all acknowledged writes as seen; empty if too few
+     * replicas answer. A replica move changes how many replicas serve reads, which can make the
+     * read for the token fail. So during a move, the read is retried until the move ends or the
+     * timeout expires.
      */
     private Optional<Token> acknowledged(List<Row> members) {
         long end = System.nanoTime() + group.options().timeoutNanos();

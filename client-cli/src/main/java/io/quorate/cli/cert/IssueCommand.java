@@ -48,7 +48,10 @@ abstract class IssueCommand extends KvctlCommand {
     /** The nodes and users to certify. An invalid name is an {@link IllegalArgumentException}. */
     abstract List<Subject> subjects();
 
-    /** Checks that no file is replaced by mistake, and creates the CA if the command needs to. */
+    /**
+     * Throws if the command would overwrite an existing file without {@code --force}. A command
+     * that sets up a new certificate authority also creates that authority here.
+     */
     abstract void prepare(CertificateDirectory directory, List<Subject> subjects)
             throws IOException, GeneralSecurityException;
 

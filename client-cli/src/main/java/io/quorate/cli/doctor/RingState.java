@@ -40,8 +40,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * The ids of the current and leaving replicas that match {@code holds}, on the nodes that
-     * answered and still take part in replication.
+     * The ids of this keyspace's replicas whose reported state passes the test {@code holds}.
+     * Includes replicas that are being moved away. Considers only the nodes that answered the
+     * doctor and still take part in replication.
      */
     List<String> where(Predicate<RingReplicaFacts> holds) {
         return holders().stream()
@@ -80,9 +81,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the only complete copy of the keys may be on an unavailable replica that is leaving
-     * the keyspace's replica set. True if {@link #complete} is empty, and some leaving replica does
-     * not answer or has stopped taking part in replication.
+     * Whether the only complete copy of the keys may be on an unavailable replica that is being
+     * moved away. True if both of these hold: no available replica has all the writes that it
+     * acknowledged (see {@link #complete}), and a replica that is being moved away does not answer
+     * or no longer takes part in replication.
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()

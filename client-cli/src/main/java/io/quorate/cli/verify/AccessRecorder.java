@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Records the calls to one quorum (Dynamo-style) keyspace, as a history for the checkers of causal
- * consistency. Thread-safe.
+ * Records the calls to one quorum (Dynamo-style) keyspace and their results. The checkers of causal
+ * consistency analyze this record, called the history. Thread-safe.
  */
 final class AccessRecorder {
 
@@ -43,14 +43,14 @@ final class AccessRecorder {
                 .anyMatch(access -> access.kind() == Kind.PUT && access.replicas() > 0);
     }
 
-    /** Records a read from {@code r} replicas that has just ended. */
+    /** Records a read that has just ended. {@code r} is the read's quorum size. */
     void addRead(String key, int session, int r, long begunNanos, List<String> values) {
         history.add(new Access(Kind.GET, key, session, r, begunNanos, nanoTime(), "", values));
     }
 
     /**
-     * Runs a write with write quorum {@code w}, and adds it to the history unless it certainly had
-     * no effect. The other parameters are those of {@link Access}.
+     * Runs a write with write quorum {@code w}, and records the write for the checkers. A write
+     * that definitely had no effect is not recorded. {@link Access} describes the other parameters.
      */
     Header write(
             Kind kind,

@@ -4,7 +4,10 @@ package io.quorate.cli.verify;
 public enum Load {
     /** Only the small requests of the workload's clients. */
     NORMAL(50),
-    /** Adds an {@link OverloadGenerator}, and makes half the {@link BurstClient} writes large. */
+    /**
+     * Overloads the cluster: an {@link OverloadGenerator} sends large transactions, and half of the
+     * writes that {@link BurstClient} sends have large values.
+     */
     OVERLOAD(2);
 
     private final int singleRequests;

@@ -157,8 +157,9 @@ record KeyspacesService(
     }
 
     /**
-     * Names a requested feature that only a keyspace with its own consensus group can have; empty
-     * if the request asks for no such feature.
+     * Checks whether the request asks for a feature that requires the keyspace to have its own
+     * consensus group. Returns the feature's name for an error message, or empty if there is no
+     * such feature.
      */
     private static Optional<String> tenantFeature(CreateKeyspaceRequest request) {
         if (request.hasLoading()) return Optional.of("a load");
@@ -326,9 +327,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps a call so that its response describes the keyspace as {@code keyspace} does. Without
-     * this, the description would come from group 1 (the metadata group) and wrongly show zero
-     * keys, because group 1 does not count the keys that another group stores.
+     * Wraps a call to replace the keyspace description in its response with {@code keyspace}. The
+     * original description comes from the metadata group (group 1), which does not count the keys
+     * that another group stores, and so would wrongly show zero keys.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {
@@ -368,8 +369,9 @@ record KeyspacesService(
     }
 
     /**
-     * Looks up a keyspace's id by name, and passes it to {@code then}. A name that this group does
-     * not have is looked up with the function {@code others}.
+     * Looks up a keyspace's id by name, and passes the id to {@code then}.
+     *
+     * @param others looks up the name if this group does not store a keyspace of that name
      */
     private void resolveName(
             String name,

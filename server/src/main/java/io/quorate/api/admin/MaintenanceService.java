@@ -116,9 +116,12 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private boolean isStopped;
 
     /**
-     * @param requireServing throws a gRPC error if this member may not take a snapshot now
-     * @param rate the rate limit, shared by all clients
-     * @param clock monotonic, in nanoseconds
+     * Creates the service.
+     *
+     * @param requireServing throws a gRPC error if this member is not allowed to take a snapshot
+     *     now
+     * @param rate the limit on the rate of snapshot reads, shared by all clients
+     * @param clock a monotonic clock, in nanoseconds
      */
     MaintenanceService(
             EventLoop loop,

@@ -53,8 +53,10 @@ final class RenewalStreams {
     }
 
     /**
-     * Starts monitoring a keep-alive stream. {@code first} is the local replica of the default
-     * consensus group (group 1), which is used to detect a network partition.
+     * Starts monitoring a keep-alive stream.
+     *
+     * @param first this node's replica of the metadata group (group 1). Its state shows whether
+     *     this node is cut off by a network partition
      */
     <Q, A> RenewalCall<Q, A> open(ServerCall<Q, A> client, EtcdGroup first) {
         var stream = new RenewalCall<>(client, first);
@@ -86,7 +88,10 @@ final class RenewalStreams {
         private final Context context = Context.current();
         private ServerCall.Listener<Q> handler = new ServerCall.Listener<>() {};
 
-        /** Empty until the stream's keyspace is known. */
+        /**
+         * How this node serves the stream: from a local replica, or by forwarding. Empty until the
+         * stream's keyspace is known.
+         */
         private Optional<EtcdNode> node = Optional.empty();
 
         private long unanswered;
@@ -121,13 +126,13 @@ final class RenewalStreams {
          * How long a renewal may go unanswered before the stream is closed.
          *
          * <p>The limit is short if a network partition is likely: this node seems cut off, or the
-         * default consensus group has lost its leader. That group has the shortest timeouts, so it
+         * metadata group (group 1) has lost its leader. That group has the shortest timeouts, so it
          * notices a partition first. Even then the limit is not zero, because the group that stores
          * the lease may still work.
          *
-         * <p>Otherwise the limit is a fraction of the lease's TTL, but longer than an election.
-         * Until a TTL is known, only a forwarded stream has a limit, because the member to which
-         * this node forwards may hang.
+         * <p>Otherwise the limit is a fraction of the lease's TTL, but at least two election
+         * timeouts. Until a TTL is known, only a forwarded stream has a limit, because the member
+         * to which this node forwards could hang.
          */
         private long unansweredNanosMax() {
             if (first.isCutOff()) return first.electionNanos() / 10;
@@ -175,7 +180,10 @@ final class RenewalStreams {
             return isSentAway || super.isCancelled();
         }
 
-        /** Starts the handler, and returns the listener for the client's call. */
+        /**
+         * Uses {@code start} to start the handler that serves or forwards this keep-alive stream.
+         * Returns the listener for the client's requests.
+         */
         ServerCall.Listener<Q> start(Function<ServerCall<Q, A>, ServerCall.Listener<Q>> start) {
             handler = start.apply(this);
             return new ServerCall.Listener<>() {

@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * A tenant's call, which the {@link TenantThrottle} measures and may delay. Runs on the event loop.
+ * An etcd call to a non-default keyspace (a "tenant"). The {@link TenantThrottle} measures the
+ * call, and can delay it to protect other tenants. Runs on the event loop.
  */
 final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 

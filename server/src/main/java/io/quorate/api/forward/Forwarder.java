@@ -27,7 +27,10 @@ import java.util.function.Supplier;
  */
 public final class Forwarder {
 
-    /** The header by which a client of etcd asks for an error while there is no leader. */
+    /**
+     * The header with which an etcd client asks that its call fail, rather than wait, while there
+     * is no leader.
+     */
     public static final Metadata.Key<String> NEEDS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -67,8 +70,10 @@ public final class Forwarder {
     private boolean isStopping;
 
     /**
-     * @param isStale whether a route's target node seems to be down, while another node leads the
-     *     route's group
+     * Creates the forwarder.
+     *
+     * @param isStale tests whether a route is out of date: its target node seems to be down, and
+     *     another node now leads the route's group
      */
     public Forwarder(
             ForwardingChannels channels,

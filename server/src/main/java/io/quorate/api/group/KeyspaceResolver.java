@@ -78,19 +78,19 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision may belong to an earlier, deleted keyspace with the same name. Such a
-     * revision precedes the current keyspace's creation. It also does not exceed the bound that the
-     * cluster has recorded for the revisions used under this name. A keyspace that was deleted
-     * before cluster version 10 left no such bound.
+     * Whether a revision could belong to an earlier, deleted keyspace with the same name. Two
+     * conditions must hold. The revision is older than the current keyspace's creation, and it does
+     * not exceed the high-water mark of revisions that the cluster keeps for this keyspace name.
+     * Keyspaces that were deleted before cluster version 10 left no such mark.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
     }
 
     /**
-     * The id of the keyspace that a fencing token names. For an unknown name, returns an id that no
-     * keyspace has, so that the token is rejected as stale. Throws a gRPC error if the keyspace may
-     * be in another group.
+     * The id of the keyspace that a fencing token names. If the keyspace is known not to exist,
+     * returns an id that no keyspace has, so that the token is rejected as stale. Throws a gRPC
+     * error if the keyspace is, or could be, in another group.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -117,12 +117,12 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Resolves the keyspace of a write. The write stays bound to this keyspace, even if the name is
-     * later reused.
+     * Looks up the id of a write's keyspace, and passes the id to {@code then}. Because the write
+     * uses the id, it cannot go to a later keyspace that reuses the name.
      *
-     * @param then may throw a gRPC error. If the keyspace is already known, {@code then} runs at
-     *     once and this method throws that error. If {@code then} runs later, the error fails the
-     *     call
+     * @param then can throw a gRPC error. If this node already knows the keyspace, {@code then}
+     *     runs at once, and this method throws that error. If {@code then} runs later, the error
+     *     fails the call
      */
     public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
         resolve(ofWrite(write), write.getKeyspace(), call, then);
@@ -168,7 +168,10 @@ public record KeyspaceResolver(
         return FailureCallback.of(call, failures);
     }
 
-    /** Reads in a keyspace. The name is looked up in the same state that is read. */
+    /**
+     * Reads from the named keyspace. The name is resolved in the same version of the replica's
+     * state that {@code then} reads.
+     */
     public void read(
             Function<ReadCallback, ReplicaInput.Request> request,
             String name,
@@ -178,8 +181,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Reads keys in a named keyspace, if the guard authorizes it. A linearizable read waits while a
-     * cross-group transaction locks the keys.
+     * Reads keys in a named keyspace, if {@code guard} finds that the caller has permission. A
+     * linearizable read waits while a cross-group transaction locks the keys.
      */
     public void read(
             ReadLevel level,
@@ -227,9 +230,9 @@ public record KeyspaceResolver(
                         mailbox.accept(request.apply(this));
                     }
 
-                    // Redirects the client if the keyspace belongs to another group, and otherwise
-                    // reports the failure. A read sent to the wrong group can fail merely because
-                    // each group numbers its revisions separately.
+                    // If the keyspace belongs to another group, redirects the client instead of
+                    // reporting the failure. The wrong group may be the only cause of the failure,
+                    // because each group numbers its revisions separately.
                     @Override
                     public void failed(Failure why) {
                         if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
@@ -255,9 +258,10 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Looks up a keyspace with a linearizable read. If that read fails, the client is redirected to
-     * the keyspace's last known group. Group 1 stores the list of all keyspaces, and this redirect
-     * keeps the other groups reachable while group 1 is down.
+     * Looks up a keyspace's id with a linearizable read, and passes the id to {@code then}. If the
+     * read fails, the client is redirected to the keyspace's last known group. The redirect keeps
+     * the other groups reachable while the metadata group (group 1), which stores the list of all
+     * keyspaces, is down.
      */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
         Runnable refuse = () -> caller.refused(notHere(name));

@@ -68,7 +68,10 @@ interface HttpApi {
 
     int bodyBytesMax();
 
-    /** Throws {@code HttpRefusal} if the request is invalid. */
+    /**
+     * Translates an HTTP request into a gRPC call. Throws {@code HttpRefusal} if the request is
+     * invalid.
+     */
     Call<?, ?> translate(HttpRequest request, ByteString body);
 
     /** Writes the error response to an HTTP request refused before any service was called. */

@@ -16,7 +16,10 @@ final class Uploads {
         this.budget = budget;
     }
 
-    /** Charges more bytes, and returns whether they fit. They are charged either way. */
+    /**
+     * Adds {@code more} bytes to the count of arriving request bodies, and returns whether the
+     * memory limits still hold. The bytes are counted even if a limit is exceeded.
+     */
     boolean add(long more) {
         bytes += more;
         return budget.acquire(more) && bytes <= budget.bytesMax() / 2;

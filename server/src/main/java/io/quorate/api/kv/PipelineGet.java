@@ -17,9 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * A get in a pipeline. The size of its response is unknown until the key is read. If no memory is
- * free for responses, reading the key is put off until some is. The later read still meets the
- * get's consistency level, because the replica's state only gets newer.
+ * A get that arrived in a pipeline (a streaming RPC that carries batches of operations). The size
+ * of the response is unknown until the key is read. So while no memory is free for responses,
+ * reading the key is postponed. The postponed read still meets the get's consistency level, because
+ * the replica's state only gets newer.
  */
 final class PipelineGet extends PipelineStep implements ReadCallback {
 
@@ -32,10 +33,11 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     /**
-     * Whether this get can wait to read its key until there is memory for the response. A read at a
-     * past revision cannot wait, because it runs in a thread pool that does not know how much
-     * memory is left. A bounded-staleness read cannot wait either: the replica measures the
-     * staleness once, when it admits the read, and a wait would make that measurement out of date.
+     * Whether reading this get's key can be postponed until there is memory for the response. A
+     * read at a past revision cannot be postponed, because it runs in a thread pool that does not
+     * know how much memory is left. A bounded-staleness read cannot be postponed either. The
+     * replica checks its staleness only once for each read, and a delay would make that check out
+     * of date.
      */
     boolean mayBeHeld() {
         return request.level() instanceof ReadLevel.Current
@@ -68,8 +70,8 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     /**
-     * Performs a read that had to wait for memory. It has already waited for its consistency level,
-     * so a local read is enough.
+     * Resumes a get that had to wait for memory for its response. The replica was already fresh
+     * enough for the get's consistency level before that wait, so a local read is enough.
      */
     void resume() {
         stream.group.mailbox().post(ReadLevel.EVENTUAL.read(this));
@@ -87,8 +89,8 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     /**
-     * Reads the key. A linearizable get starts over if a cross-group transaction locked its key
-     * while it waited.
+     * Reads the key. If a cross-group transaction locked the key while a linearizable get was
+     * waiting, the get starts over instead.
      */
     void read(KeyValueMachine state, ReplicaPosition position) {
         if (state.txns().hasLocks()

@@ -74,8 +74,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private long createRevision;
 
     /**
-     * The mod revision of the queue entry when this call added or found it. 0 if the request names
-     * an entry from an earlier call, and only waits for that entry.
+     * The mod revision of the queue entry at the time when this call added or found the entry. The
+     * value is 0 if this call only resumes waiting for an entry that an earlier call added.
      */
     private long modRevision;
 
@@ -84,8 +84,10 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private Optional<OneShotWatch> watch = Optional.empty();
 
     /**
-     * Creates a waiter, or throws a gRPC error if the request is invalid. The waiter is stored as a
-     * key in the lock's queue, with {@code value}. Without a value, an existing key is unchanged.
+     * Creates a waiter, or throws a gRPC error if the request is invalid.
+     *
+     * @param value the value to store in the waiter's key in the lock's queue. If empty, a key that
+     *     already exists keeps its value.
      */
     LockWaiter(
             LocksService service,
@@ -131,8 +133,9 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private void leave() {
         Command command =
                 LockCommands.dequeue(queue.keyspace(), fence(), waitingMember.getModRevision());
-        // The removed member translates this error for its etcd client, into an error that makes
-        // the client try another member.
+        // This call was made by a member that has since been removed, on behalf of an etcd client.
+        // That member translates this error into an etcd error that makes the client try another
+        // member.
         StatusRuntimeException failure = service.group().failures().of(new Failure.NotConfirmed());
         StreamObserver<Outcome> left =
                 Observers.of(_ -> Responses.fail(call, failure), enqueuedCall::onError);
@@ -218,7 +221,10 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         watchAfter(seen.getRevision());
     }
 
-    /** Watches the entry just ahead in the lock's queue, until this call's deadline. */
+    /**
+     * Watches the entry just ahead of this call's entry in the lock's queue, for changes after
+     * {@code revision}. The wait ends at this call's deadline.
+     */
     private void watchAfter(long revision) {
         long left = deadlineNanos - service.clock().getAsLong();
         if (left <= 0) {

@@ -23,8 +23,9 @@ public record RootAccount(AccountChanges changes) {
     private static final long RESET_SECONDS_MAX = 20;
 
     /**
-     * Root's credential generation (a counter that rises when its credentials are revoked); empty
-     * while authentication is off. Fails without a leader.
+     * Fetches the root user's credential generation, a counter that rises each time root's
+     * credentials are revoked. The result is empty while authentication is off. The future fails if
+     * there is no leader.
      */
     public Future<Optional<Long>> generation() {
         var result = new CompletableFuture<Optional<Long>>();

@@ -12,7 +12,10 @@ public enum DumpFormat {
     QUORATE,
     ETCD,
     CONSUL,
-    /** A Redis hash. It is never detected automatically, since any JSON object looks like one. */
+    /**
+     * A Redis hash, as a JSON object. This format is never detected automatically, because any JSON
+     * object looks like a Redis hash.
+     */
     REDIS,
     CSV,
     TSV;

@@ -49,9 +49,9 @@ public final class NodeLoads {
     private final Map<NodeId, Load> loads = new LinkedHashMap<>();
 
     /**
-     * The number of stores that every node holds: one for the cluster metadata (group 1), one for
-     * each leaderless keyspace, and one for each other consensus group that is replicated on all
-     * members.
+     * The number of stores (local databases) that every node holds: one for the cluster metadata
+     * (group 1), one for each leaderless keyspace, and one for each other consensus group that is
+     * replicated on all members.
      */
     private final int commonStores;
 
@@ -76,10 +76,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A ring is a leaderless keyspace's replica set. A move in a ring stalls while one of the
-        // ring's nodes is down or removed. Do not count a stalled move toward MOVES_MAX, the limit
-        // on concurrent moves per node. Otherwise the stalled move could block the moves that
-        // rebuild the absent node's other replicas.
+        // A move of a leaderless keyspace's replica stalls while any node that holds the keyspace
+        // is down or removed. Do not count a stalled move toward MOVES_MAX, the limit on concurrent
+        // moves per node. Otherwise the stalled move could block the moves that rebuild the absent
+        // node's other replicas.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);
@@ -88,8 +88,8 @@ public final class NodeLoads {
     }
 
     /**
-     * Whether a node is down, or is no longer a member. A member in another site counts as up,
-     * because this site's view of the cluster does not include its health.
+     * Whether a node is down, or is no longer a member. A member in another site (data center)
+     * counts as up, because this site's planner has no information on that member's health.
      */
     private boolean isDownOrRemoved(NodeId node) {
         return cluster.nodes().containsKey(node)

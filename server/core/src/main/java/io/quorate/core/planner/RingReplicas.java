@@ -15,21 +15,24 @@ import java.util.TreeSet;
 
 /**
  * The rules for moving the replicas of one ring (a leaderless, Dynamo-style keyspace). The planner
- * moves these replicas only for a repair, a drain or a switchover to another site. It never moves
- * them to balance load, because a move has two costs. First, each new replica uses up one of the
- * ring's {@link Dot#SEATS_MAX} replica numbers, which are never reused. Second, during a move, a
- * request that overrides the R or W quorum can miss a write.
+ * moves these replicas only for a repair, a drain or a switchover to another site.
+ *
+ * <p>The planner never moves them to balance load, because a move has two costs. First, a ring can
+ * have only {@link Dot#SEATS_MAX} replicas in its whole lifetime, since each new replica gets a
+ * number that is never reused. Second, during a move, a request that sets its own read or write
+ * quorum size (R or W) can miss a write.
  */
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
     /**
-     * Plans the work that must precede the ring's next move: adding missing replicas, or cancelling
-     * a move that cannot finish. Returns true if there is no such work and no change is running, so
-     * a new move may begin.
+     * Plans the work that must precede the next move of this keyspace's replicas: adding missing
+     * replicas, or cancelling a move that cannot finish. Returns true if a new move can begin,
+     * because there is no such work and no change is running.
      */
     boolean finishOpenWork() {
-        // A leaderless keyspace that was just restored from a backup has no replicas yet. Its first
-        // replicas go to the voters of the metadata group (group 1), without the planner.
+        // A leaderless keyspace that was just restored from a backup has no replicas yet. The
+        // planner has nothing to do then, because the first replicas are always placed on the
+        // voters of the metadata group (group 1).
         if (ring.holders().isEmpty()) return false;
         var left = new TreeSet<>(ring.replicas());
         left.addAll(ring.goal().replicas());
@@ -104,9 +107,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * A message that names a replica that is down; empty if there is none. Such a replica blocks
-     * the ring's moves, because a move needs all replicas. Abandoning the replica could lose
-     * writes, so that decision is left to the operator.
+     * A message that names a node in {@code holders} that is down; empty if none is down. Such a
+     * node blocks all moves of this keyspace's replicas, because a move needs every replica. Giving
+     * up that node's replica could lose writes, so that decision is left to the operator.
      */
     private Optional<String> whyStuck(List<NodeId> holders) {
         return holders.stream()
@@ -117,8 +120,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     private Optional<String> whyNoMove() {
-        // Each new replica uses up one of the ring's SEATS_MAX replica numbers (seats) for good.
-        // Reserve the last few numbers for replacing members that are removed from the cluster.
+        // A keyspace can have only SEATS_MAX replicas in its whole lifetime, because each new
+        // replica gets a number (a "seat") that is never reused. Reserve the last few numbers for
+        // replacing the replicas of members that are removed from the cluster.
         return ring.seats().size() >= Dot.SEATS_MAX - ring.settings().copies()
                 ? Optional.of(
                         "it has had nearly "
