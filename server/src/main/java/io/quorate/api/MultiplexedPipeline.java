@@ -25,8 +25,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * One call of {@code Kv.Pipeline} inside a {@link MultiplexedStream}. The dispatcher and the
- * services cannot tell it from a gRPC call. Runs on the event loop.
+ * One call of {@code Kv.Pipeline}, the RPC that streams batches of operations, carried inside a
+ * {@link MultiplexedStream}. To the dispatcher and the services, the call looks like an ordinary
+ * gRPC call. Runs on the event loop.
  */
 final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResponse> {
 
@@ -168,7 +169,10 @@ final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResp
         stream.ended(id, sent, details, () -> ended(sent, Listener::onComplete));
     }
 
-    /** Frees the waiting batches. Returns false if the call had ended already. */
+    /**
+     * Marks the call as ended, and frees its queued batches. Returns false if the call had ended
+     * already.
+     */
     private boolean end() {
         if (isEnded) return false;
         isEnded = true;

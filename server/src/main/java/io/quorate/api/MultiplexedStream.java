@@ -32,24 +32,26 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One gRPC stream that carries a client's {@link MultiplexedPipeline}s. Results that the pipelines
- * produce in the same event loop iteration are batched into one response. Runs on the event loop.
+ * One gRPC stream that carries several of a client's {@code Kv.Pipeline} calls. Each such call, a
+ * "pipeline", streams batches of operations, and is served by a {@link MultiplexedPipeline}.
+ * Results that the calls produce in the same event loop iteration are sent in one response. Runs on
+ * the event loop.
  */
 final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
 
     private static final int REQUEST_FRAMES_MAX = 4_096;
 
     /**
-     * The most bytes of request batches that may be queued for this stream's pipelines. This is
-     * room for four batches of the maximum size. The shared stream cannot apply backpressure to a
-     * single pipeline, so above this limit the stream fails the pipeline with the largest queue.
+     * The most bytes of request batches that may be queued for all calls on this stream together.
+     * This is room for four batches of the maximum size. The calls share the stream's flow control,
+     * so a single call cannot be slowed down. Above this limit, the call with the largest queue
+     * fails instead.
      */
     private static final int WAITING_BYTES_MAX = 8 << 20;
 
     /**
-     * The fixed overhead charged for each frame (a client's message for one pipeline), in bytes, on
-     * top of the size of the batch of operations in it. It accounts for the frame's memory and
-     * processing cost.
+     * The bytes added to the size of each frame (a client's message for one multiplexed call), to
+     * account for the fixed cost of storing and processing the frame.
      */
     private static final int FRAME_BYTES = 128;
 
@@ -74,14 +76,15 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private final MultiplexResponse.Builder response = MultiplexResponse.newBuilder();
 
     /**
-     * Completion callbacks of ended pipelines. They run once the client has read those pipelines'
-     * last results.
+     * The completion callbacks of multiplexed calls that have ended. The callbacks run once the
+     * client has read those calls' last results.
      */
     private final List<Runnable> afterRead = new ArrayList<>();
 
     /**
-     * The memory budget to which {@link #waitingBytes} is charged. It is remembered here because
-     * {@code meter.budget()} changes when the caller is authenticated.
+     * The limit on request memory that {@link #waitingBytes} counts against. The bytes must be
+     * released where they were charged, but {@code meter.budget()} switches to another limit once
+     * the caller is authenticated. So this field remembers the limit.
      */
     private RequestBudget budget = meter.budget();
 
@@ -93,7 +96,7 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private boolean hasClientEnded;
     private boolean isClosed;
 
-    /** The error with which this stream will end, once all its pipelines have ended. */
+    /** The error with which this stream will end, once all the calls that it carries have ended. */
     private Optional<StatusRuntimeException> refusal = Optional.empty();
 
     MultiplexedStream(
@@ -136,16 +139,19 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
         return FRAME_BYTES + frame.getBatch().size();
     }
 
-    /** Charges the bytes of queued frames to the memory budget. A negative change releases them. */
+    /**
+     * Counts {@code change} more queued bytes against the node's memory limit for requests. A
+     * negative value releases bytes.
+     */
     void addWaiting(long change) {
         waitingBytes += change;
         var _ = budget.acquire(change);
     }
 
     /**
-     * Handles queued frames, up to {@link #BYTES_PER_TASK}, and reads the next request once the
-     * queue is empty. Does neither while the client is not reading responses, because any frame may
-     * produce a response.
+     * Handles queued frames, up to {@link #BYTES_PER_TASK} bytes, and reads the next request once
+     * the queue is empty. Does nothing while the client is not reading responses, because handling
+     * any frame can produce yet another response.
      */
     private void proceed() {
         if (isClosed || isHandlingDue || refusal.isPresent()) return;
@@ -170,8 +176,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Continues after the event loop has polled its sockets. This uses a timer, because Netty runs
-     * a scheduled task only after such a poll.
+     * Calls {@link #proceed} again after the event loop has polled its sockets. A timer achieves
+     * that, because Netty runs a scheduled task only after such a poll.
      */
     private void proceedAfterSockets() {
         isHandlingDue = true;
@@ -184,8 +190,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Fails the pipeline with the most queued bytes, repeatedly, until the queued bytes fit this
-     * stream's limit and the memory budget.
+     * Fails the multiplexed call that has the most queued bytes. Repeats until the remaining queues
+     * fit both this stream's limit and the node's memory limit for requests.
      */
     private void limitWaiting() {
         while (waitingBytes > WAITING_BYTES_MAX
@@ -213,8 +219,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private void open(long id, PipelineRequestFrame.Open fields) {
         var metadata = new Metadata();
         metadata.merge(headers);
-        // Add the pipeline's own headers after the stream's. They then override the stream's,
-        // because gRPC's Metadata.get returns the last value of a repeated header.
+        // // Add this multiplexed call's own headers after the stream's headers. The call's values
+        // then win, because gRPC's Metadata.get returns the last value of a repeated header.
         if (fields.getGroup() != 0)
             metadata.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
         if (fields.getRedirect()) RedirectHeader.addTo(metadata);
@@ -231,11 +237,11 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Sends a pipeline's final status. All pipelines of the stream share one credential, so an
-     * {@code UNAUTHENTICATED} status ends the whole stream.
+     * Sends the final status of one multiplexed call. All calls on the stream share one credential,
+     * so an {@code UNAUTHENTICATED} status ends the whole stream.
      *
-     * @param complete runs later, once the client has read the pipeline's results. Until then they
-     *     count toward the user's limits, as in gRPC
+     * @param complete runs later, once the client has read the call's results. Until then the
+     *     results count toward the user's limits, as they would for an ordinary gRPC call
      */
     void ended(long id, Status status, Metadata trailers, Runnable complete) {
         open.remove(id);
@@ -260,8 +266,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Flushes in a later event loop task, so that the results that other pipelines send in the
-     * meantime go into the same response.
+     * Flushes in a later event loop task, so that results that other calls on this stream send in
+     * the meantime go into the same response.
      */
     private void flushLater() {
         if (isFlushDue) return;
@@ -295,8 +301,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Ends the stream with an error. Batches that have not reached the service are dropped. Each
-     * pipeline first answers the batches in progress, and then ends with this error.
+     * Ends the stream with an error. Queued batches of operations that the service has not received
+     * yet are dropped. Each call on the stream first answers its batches in progress, and then ends
+     * with this error.
      */
     void endWith(StatusRuntimeException why) {
         if (isClosed || refusal.isPresent()) return;
@@ -337,8 +344,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Cancels any pipelines that are still open. Some may be if gRPC itself closed the call, for
-     * example because a request was too large.
+     * Cancels any multiplexed calls that are still open. Calls can still be open if gRPC itself
+     * closed the stream, for example because a request was too large.
      */
     @Override
     public void onComplete() {

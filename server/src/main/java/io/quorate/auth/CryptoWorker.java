@@ -21,8 +21,10 @@ final class CryptoWorker {
     private final ThreadPoolExecutor thread;
 
     /**
-     * Creates a worker with a queue of {@code places} tasks. {@code work} names the thread and the
-     * kind of task, such as "passwords".
+     * Creates a worker.
+     *
+     * @param work names the thread and the kind of task, such as "passwords"
+     * @param places the most tasks that can wait in the queue
      */
     CryptoWorker(String work, int places, Executor loop) {
         this.work = work;

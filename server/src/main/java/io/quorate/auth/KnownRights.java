@@ -23,12 +23,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * This node's view of the users, roles and keyspaces, drawn from the state of all consensus groups
- * that the node hosts. Used on the event loop.
+ * What this node knows of the users, roles and keyspaces. The knowledge comes from the state of all
+ * consensus groups that the node hosts. Used on the event loop.
  */
 public final class KnownRights {
 
-    /** The id for an unknown keyspace. Only grants for all keyspaces cover it. */
+    /**
+     * The id that stands for an unknown keyspace. Only a grant on all keyspaces applies to this id.
+     */
     static final int NO_KEYSPACE = -1;
 
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
@@ -65,15 +67,17 @@ public final class KnownRights {
     private final Supplier<Directory> directory;
 
     /**
-     * The state machine of group 1, which stores the users. It has its own field to save a dozen
-     * map lookups per call.
+     * The state machine of group 1, which stores the users. Keeping it in a field, and not in the
+     * map with the other groups, saves a dozen map lookups per call.
      */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     private Optional<NodeReports> reports = Optional.empty();
 
     /**
-     * {@code directory} gives this node's newest record of which replica group holds each keyspace.
+     * Creates an instance that knows no group's state yet.
+     *
+     * @param directory supplies this node's newest record of which group holds each keyspace
      */
     KnownRights(Supplier<Directory> directory) {
         this.directory = directory;
@@ -98,8 +102,8 @@ public final class KnownRights {
     }
 
     /**
-     * The original users and roles, as stored in consensus group 1. The other groups' copies lack
-     * the password and API key hashes.
+     * The users and roles as stored in the metadata group (group 1). Only this version has the
+     * hashes of passwords and API keys; the copies in other groups lack them.
      */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
@@ -123,8 +127,9 @@ public final class KnownRights {
     }
 
     /**
-     * The users and roles by which to authorize a call to a group. Group 1 holds the original and
-     * other groups hold copies. Either may lag on this node, so this returns the newer one.
+     * The users and roles by which to authorize a call to a group. The metadata group (group 1)
+     * holds the original users and roles, and every other group holds a copy. This node's replica
+     * of either group can lag, so this method returns whichever version is newer.
      */
     Accounts newest(GroupId group) {
         return group.isFirst() ? first() : first().orNewer(ofOtherGroup(group));
@@ -160,8 +165,8 @@ public final class KnownRights {
     }
 
     /**
-     * Looks up a keyspace's id by name: first in the given group, then in group 1, which lists all
-     * keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
+     * Looks up a keyspace's id by name: first in the given group, then in the metadata group (group
+     * 1), which lists all keyspaces. Returns {@code NO_KEYSPACE} if the name is unknown.
      */
     int keyspace(GroupId group, String name) {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
@@ -188,10 +193,12 @@ public final class KnownRights {
     }
 
     /**
-     * The keyspaces by name and by id. The index is rebuilt whenever the {@link Directory}, the
-     * record of where each keyspace lives, changes. The index is built from the newest directory
-     * that this node has seen. The directory in the node's own replica of group 1 (the metadata
-     * group) would not do, because that replica may lag and still list a deleted group.
+     * Returns the index of keyspaces by name and by id. Rebuilds the index whenever the {@link
+     * Directory} (the record of which group holds each keyspace) has changed.
+     *
+     * <p>The index uses the newest directory that this node has seen. That is not always the
+     * directory in the node's own replica of the metadata group (group 1), which can lag and still
+     * list a deleted group.
      */
     @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
     private Index index() {
@@ -213,11 +220,12 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user may use the leases, client registrations and revisions of a consensus group,
-     * which all keyspaces in the group share. This is false in one case only: the group is group 1
-     * (the default group), and the user has a home keyspace (a per-user default keyspace) but no
-     * grant on any keyspace in group 1. Other groups need no check here, because every call to them
-     * already requires a grant on their keyspace.
+     * Whether a user may use a consensus group's leases, client registrations and revisions. All
+     * keyspaces in a group share those.
+     *
+     * <p>Only group 1, which stores the default keyspace, needs this check: every call to another
+     * group already requires a grant on that group's keyspace. A user is refused if the user has a
+     * home keyspace (a per-user default) and no grant on any keyspace in group 1.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()

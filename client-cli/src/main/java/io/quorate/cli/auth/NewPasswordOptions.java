@@ -10,7 +10,10 @@ import picocli.CommandLine.Option;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Where a new password comes from: a file, the terminal, or nowhere. */
+/**
+ * The options that say whether to read a new password from a file or from the terminal, or to set
+ * no password.
+ */
 final class NewPasswordOptions {
 
     @Option(

@@ -34,8 +34,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Writes a backup. Takes the snapshots of all consensus groups first, and downloads them
- * afterwards, so that no cross-group transaction is only partly included. The snapshot of a quorum
+ * Writes a backup. Takes the snapshots of all consensus groups before downloading any, so that the
+ * snapshots are close in time and agree on cross-group transactions. The snapshot of a quorum
  * (leaderless) keyspace is taken later, just before that keyspace is downloaded.
  */
 final class Backup {
@@ -57,9 +57,9 @@ final class Backup {
     }
 
     /**
-     * The time limits for pausing cross-group transactions, one limit for each attempt to snapshot
-     * all groups. The pause must last until each member has flushed its store for the snapshot. The
-     * pause can end while members are still hashing the snapshot's files.
+     * How long cross-group transactions may stay paused in the first, second and third attempt to
+     * snapshot all groups. A pause must last until each member has flushed its store for the
+     * snapshot. It need not cover the hashing of the snapshot's files, which comes afterwards.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -309,8 +309,8 @@ final class Backup {
 
     /**
      * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
-     * an election. Does not wait if the snapshot of an earlier group in this backup already may
-     * lack acknowledged writes.
+     * an election, so that a majority can confirm that the snapshot has all acknowledged writes.
+     * Skips the wait if another snapshot in this backup already lacks that confirmation.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

@@ -22,7 +22,7 @@ final class ChecksumFile {
 
     private ChecksumFile() {}
 
-    /** The content in the format of {@code sha256sum}. */
+    /** Builds the content of a checksum file, in the format of {@code sha256sum}. */
     static String encode(String name, String hash) {
         return hash + "  " + name + "\n";
     }

@@ -146,7 +146,10 @@ public final class SnapshotCommand extends Subcommand {
         }
     }
 
-    /** Writes the backup through the temporary file, or to standard output if there is none. */
+    /**
+     * Writes the backup to its file by way of {@code temp}, or to standard output if {@code temp}
+     * is empty.
+     */
     private int save(KvClient client, Optional<Path> temp) throws IOException {
         OnFlaw unconfirmed = wantsUpToDate ? OnFlaw.REFUSE : OnFlaw.SAVE;
         OnFlaw torn = allowsTorn ? OnFlaw.SAVE : OnFlaw.REFUSE;
@@ -236,8 +239,9 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Summarizes a backup. The file totals cover all groups. Each group has its own revision and
-     * log position; only those of group 1 are shown.
+     * Summarizes a backup. The file totals cover all groups, but the summary's revision and log
+     * position are those of the metadata group (group 1). If the backup has several groups, each
+     * group is also listed with its own figures.
      */
     private String report(
             SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {

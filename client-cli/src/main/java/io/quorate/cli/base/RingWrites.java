@@ -144,9 +144,9 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. Retries the call if it fails with OVERLOADED and a concurrent call has
-     * succeeded in the meantime. All calls share the user's rate limit, so the other call may
-     * simply have used up the allowance first.
+     * Makes a call. If the call fails with OVERLOADED, but a concurrent call has succeeded in the
+     * meantime, tries again. All calls share the user's rate limit, so the failed call may only
+     * have lost a race for it.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

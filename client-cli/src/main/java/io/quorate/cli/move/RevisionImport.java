@@ -34,8 +34,8 @@ final class RevisionImport {
     private static final int RESTARTS_MAX = 3;
 
     /**
-     * The most rounds in which {@code finish} catches up with etcd. Even with its writers stopped,
-     * etcd keeps deleting keys as their leases expire.
+     * The most times that {@code finish} tries to catch up with etcd. One try may not be enough:
+     * even with its writers stopped, etcd keeps deleting keys as their leases expire.
      */
     private static final int CATCH_UPS_MAX = 10;
 
@@ -60,7 +60,11 @@ final class RevisionImport {
     }
 
     /**
+     * The result of a finished import.
+     *
+     * @param baseRevision the etcd revision at which all keys were first copied
      * @param revision the last etcd revision that was copied
+     * @param newRevision the keyspace's revision once it is open to clients
      */
     record Finished(long baseRevision, long revision, long newRevision, long keys, long leases) {}
 
@@ -292,18 +296,19 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // An empty, new keyspace may already report a revision far above etcd's. Treat such a
-        // revision as 0 and try the import anyway: the cluster refuses the import only if the
-        // keyspace already has MVCC history.
+        // // A new, empty keyspace can already report a revision far above etcd's. So treat a
+        // revision above etcd's as 0, and try the import anyway. The cluster refuses the import
+        // only if the keyspace already has MVCC history.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // Decide whether an interrupted copy can be continued. If the copy has applied any watch
-        // events, it may have stopped partway through revision 'reached', so etcd must replay that
-        // revision. 'reached' must then be strictly above 'oldest', etcd's compacted revision,
-        // because compaction also drops the delete events at 'oldest' itself.
+        // // Decide whether an interrupted copy can be continued. That needs etcd's events from the
+        // copy's last revision ('reached') on, so etcd's compacted revision ('oldest') must not be
+        // higher. If the copy has applied any watch events, it may have stopped partway through
+        // 'reached', so etcd must replay that revision too. The two must then not be equal either,
+        // because compaction also drops the delete events of the compacted revision itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(load ->
@@ -381,8 +386,8 @@ final class RevisionImport {
                         || (isMerging && hasEvents(now.get()))
                         || isFinishSent;
         if (isOvertaken) return;
-        // If the cluster refused one of etcd's keys, restart only once. A restart helps only if
-        // that key is gone at etcd's newest revision.
+        // // If the cluster refused one of etcd's keys, restart the copy at most once. A restart
+        // copies etcd's newest revision, so it helps only if the key was deleted in the meantime.
         if (isRefused && isMerging && restarts > 1) throw failure;
         mustRestart = true;
         listener.note(words(failure) + "; beginning again at etcd's newest revision");

@@ -69,7 +69,7 @@ public final class PartitionWorkload implements AutoCloseable {
         this.members = new MemberClients(client, addresses);
     }
 
-    /** The total number of operations recorded in the histories of all partitions. */
+    /** The total number of operations recorded for checking, over all partitions. */
     public long operations() {
         return recorders.stream().mapToLong(WorkloadRecorder::size).sum();
     }
@@ -83,7 +83,10 @@ public final class PartitionWorkload implements AutoCloseable {
         return new Client(number, random)::step;
     }
 
-    /** Reads all keys a last time, and checks everything. Call it when the clients have ended. */
+    /**
+     * Reads all keys a last time, and runs all consistency checks. Call this only after all clients
+     * have stopped.
+     */
     public List<Finding> check() {
         boolean hasReadLast =
                 new Client(0, new SplittableRandom(0)).range(client, Level.LINEARIZABLE);

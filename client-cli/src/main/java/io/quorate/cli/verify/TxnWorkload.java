@@ -27,9 +27,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * A workload of transactions across keyspaces, and its checks. Clients transfer between {@link
- * Accounts} and check the total. They also read lists and append to them, both inside and outside
- * such transactions. Thread-safe.
+ * A workload of transactions across keyspaces, and the checks of its results. Clients transfer
+ * money between {@link Accounts}, and check that the total stays the same. Clients also read lists
+ * and append to them, both inside and outside such transactions. Thread-safe.
  */
 public final class TxnWorkload {
 
@@ -45,8 +45,12 @@ public final class TxnWorkload {
     private final AtomicLong audits = new AtomicLong();
 
     /**
-     * Prepares a workload on at least two consensus keyspaces, each with {@code keys} accounts and
-     * lists. All keys begin with the prefix.
+     * Prepares the workload.
+     *
+     * @param keyspaces at least two consensus keyspaces
+     * @param prefix the prefix of every key that the workload uses
+     * @param keys how many bank accounts each keyspace has, and how many of its lists are in use at
+     *     a time
      */
     public TxnWorkload(List<String> keyspaces, String prefix, int keys) {
         this.accounts = new Accounts(keyspaces, prefix + "a/", keys);
@@ -65,9 +69,10 @@ public final class TxnWorkload {
     }
 
     /**
-     * Runs one operation. {@code client} identifies the caller in the history. Each client must run
-     * one operation at a time. Throws {@code KvException} if the operation failed or its outcome is
-     * unknown.
+     * Runs one random operation. Each client must run only one operation at a time.
+     *
+     * @param client the number under which the client's operations are recorded for checking
+     * @throws KvException if the operation failed or its outcome is unknown
      */
     public void work(KvClient store, int client, RandomGenerator random) {
         switch (random.nextInt(10)) {
@@ -92,7 +97,10 @@ public final class TxnWorkload {
         wrongSums.add(new Anomaly("wrong sum", why, List.of()));
     }
 
-    /** Picks a random keyspace for a list. Returns KEYSPACE:NAME, the list's id in the history. */
+    /**
+     * Picks a random keyspace for a list. Returns KEYSPACE:NAME, which identifies the list in the
+     * recorded operations.
+     */
     private String list(RandomGenerator random, String name) {
         return accounts.keyspaces().get(random.nextInt(accounts.keyspaces().size())) + ":" + name;
     }
@@ -148,7 +156,10 @@ public final class TxnWorkload {
         }
     }
 
-    /** Reads all keys once more, and checks the history. The clients must have ended. */
+    /**
+     * Reads all keys once more, and checks the recorded operations for anomalies. Call this only
+     * after all clients have stopped.
+     */
     public List<Finding> check(KvClient store) {
         Optional<String> weakness = Optional.empty();
         try {

@@ -77,8 +77,8 @@ record LoadingService(
     private static final Version REMOVED = new Version(Bytes.EMPTY, 0, 0, 0, 0);
 
     /**
-     * Builds a dump response from a view (store snapshot), in the read thread pool. {@code owners}
-     * supplies the user names of lease owners.
+     * Builds the response to a dump request from a snapshot of the store. Runs in the thread pool
+     * for reads. The {@code owners} argument looks up the user who owns each lease.
      */
     private interface Dump<T> {
         T read(
@@ -180,10 +180,12 @@ record LoadingService(
     }
 
     /**
-     * Whether the cluster version supports two features: protecting old revisions from compaction,
-     * and keeping the owners of leases when a dump is loaded. Each group stores its own copy of the
-     * cluster version, and a new group's copy is out of date until after its first election. So
-     * this method also checks the copy in group 1 (the metadata group).
+     * Whether the cluster version supports both protecting old revisions from compaction, and
+     * keeping the owners of leases when a dump is loaded.
+     *
+     * <p>Each group stores its own copy of the cluster version, and a new group's copy is out of
+     * date until after its first election. So this method uses the higher of this group's copy and
+     * the copy in the metadata group (group 1).
      */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())
@@ -191,9 +193,10 @@ record LoadingService(
     }
 
     /**
-     * Allows a dump only at revision 0, meaning the latest, or at a revision that is still
+     * Allows a dump only at the latest revision (requested as 0), or at a revision that is still
      * readable. A revision is readable if it is not compacted, or was explicitly protected from
-     * compaction. The revision is not checked while a dump is being loaded into the group.
+     * compaction. While the group is itself being restored or imported, the revision is not
+     * checked.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {

@@ -20,6 +20,8 @@ import java.util.function.LongSupplier;
 public final class EtcdGroup {
 
     /**
+     * The parts of this node's replica that etcd's API uses.
+     *
      * @param serves whether the replica accepts calls. This can be false while the replica is being
      *     moved to another member
      * @param leaderlessNanos for how long the replica has had no leader; 0 if it has one
@@ -35,8 +37,8 @@ public final class EtcdGroup {
             LongSupplier leaderlessNanos) {}
 
     /**
-     * The lower bound on the assumed duration of an election. With a short election timeout, disk
-     * latency rather than the timeout decides how long an election takes.
+     * An election is assumed to take at least this long, however short the election timeout is.
+     * With a short timeout, disk latency decides how long an election takes.
      */
     private static final long ELECTION_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,8 +49,8 @@ public final class EtcdGroup {
     final ViewReads reads;
 
     /**
-     * Lets calls wait until this replica has caught up with the group's leader. Concurrent waiters
-     * share one read.
+     * Lets calls wait until this replica has caught up with the group's leader, by making a
+     * linearizable read. Calls that wait at the same time share one such read.
      */
     final RightsSync sync;
 
@@ -132,9 +134,10 @@ public final class EtcdGroup {
     /**
      * The error for a call while this replica has no leader. At first, the error is retryable and
      * sends the client to another member. The error becomes "no leader" only once the leader has
-     * been missing for so long that watches fail too. Reporting "no leader" earlier could cost
-     * clients their leases: on that error, etcd's Go client stops renewing leases if its caller set
-     * the require-leader header.
+     * been missing for so long that watches fail too.
+     *
+     * <p>Reporting "no leader" earlier could make clients lose their leases. If an application sets
+     * the require-leader header, etcd's Go client stops renewing leases on that error.
      */
     StatusRuntimeException leaderlessError() {
         return leaderlessNanos() < WatchLimits.defaults().leaderlessNanos()

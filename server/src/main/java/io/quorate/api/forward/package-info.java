@@ -1,6 +1,7 @@
 /**
- * Forwards calls to the leader, to a node that holds their group, or to the member that they name.
- * This package must not know how a call's route is decided, or how the call is served.
+ * Forwards a call to another node: the leader, a node with a replica of the call's group, or the
+ * member that the call names. This package must not know how a call's route is decided, or how the
+ * call is served.
  *
  * <p>Start reading at {@link io.quorate.api.forward.Forwarder}.
  */

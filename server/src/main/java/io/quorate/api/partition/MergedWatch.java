@@ -31,15 +31,15 @@ final class MergedWatch {
     private final SortedMap<GroupId, Long> through = new TreeMap<>();
 
     /**
-     * The partitions whose watches have sent a response since this set was last cleared. It is
-     * cleared whenever it contains every watched partition.
+     * The partitions that have sent a watch response in the current round. When every watched
+     * partition has responded, the set is cleared and a new round begins.
      */
     private final Set<GroupId> heard = new HashSet<>();
 
     /**
      * The partitions whose last response had events. The next response of such a partition is
-     * relayed even if it has no events. The reason is that a client may hold back a revision's
-     * events until a later response shows that it has received all of them.
+     * always relayed, even if it has no events. A client may be waiting for that response: it can
+     * hold back a revision's events until a later response shows that the revision is complete.
      */
     private final Set<GroupId> hadEvents = new HashSet<>();
 
@@ -91,9 +91,9 @@ final class MergedWatch {
     }
 
     /**
-     * Relays one partition's response to the client, with a resume token for all partitions. A
-     * response without events is sometimes dropped, because the client would take it to mean that
-     * every partition is up to date.
+     * Relays one partition's response to the client, with a resume token for all partitions. Drops
+     * some responses that have no events: the client would take such a response to mean that every
+     * partition is up to date, which may not be true yet.
      */
     private void pass(GroupId group, WatchResponse response) {
         through.put(group, response.getThrough());

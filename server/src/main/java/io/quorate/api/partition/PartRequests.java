@@ -33,8 +33,9 @@ final class PartRequests {
     }
 
     /**
-     * The groups of the partitions to read. Omits a partition that the client wants at revision 0.
-     * Such a partition had no keys yet, and a read cannot ask for revision 0.
+     * The groups of the partitions to read. Omits any partition that the client wants to read at
+     * revision 0. The partition had no keys at that revision, and in a request, revision 0 would
+     * mean the latest revision.
      */
     List<GroupId> groups() {
         return keyspace.groups().stream()

@@ -23,9 +23,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Plans the work that must precede the group's next replica move. That work is to cancel a move
-     * or a switchover that cannot finish, or to start a switchover that is due. A switchover makes
-     * the group's replicas in the primary site (data center) its voters.
+     * Plans the work that must be done before the group's next replica move. Cancels a move that
+     * cannot finish. Also starts a due switchover, or cancels a switchover that cannot finish. A
+     * switchover transfers the group's votes to its replicas in the primary site (data center).
      *
      * @return whether a new move may begin, because there is no such work and no move is running
      */
@@ -65,8 +65,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Whether a replica in this site is due to become a voter, but its node has been down too long.
-     * While the group waits for that replica to catch up, it can neither finish nor cancel a move.
+     * Whether the group is waiting to promote a replica in this site to voter, although that
+     * replica's node has been down too long. Until the replica catches up, the group can neither
+     * finish nor cancel a replica move.
      */
     private boolean waitsForLostVoter(SortedSet<NodeId> voting) {
         SortedSet<NodeId> awaited = set.voters();

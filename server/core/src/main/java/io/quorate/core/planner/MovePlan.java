@@ -13,8 +13,10 @@ import java.util.List;
 public record MovePlan(List<PlacementChange> changes, List<Obstacle> obstacles) {
 
     /**
-     * A move that a group needs but that cannot begin now. {@code reason} is why the move is
-     * needed, and {@code why} is a human-readable account of what blocks it.
+     * A replica move that a group needs but that cannot begin now.
+     *
+     * @param reason why the move is needed
+     * @param why what blocks the move, as text for the operator
      */
     public record Obstacle(GroupId group, ReplicaMove.Reason reason, String why) {}
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * The replicas that one consensus group or one ring (leaderless keyspace) has in the site (data
- * center) that is being planned.
+ * The replicas of one consensus group, or of one quorum (leaderless) keyspace, in the site (data
+ * center) for which moves are being planned.
  */
 sealed interface Replicas permits GroupReplicas, RingReplicas {
 
