@@ -32,9 +32,9 @@ import io.quorate.v1.WatchRequest;
 import java.util.Optional;
 
 /**
- * Takes every call through the same steps. Quorate's gRPC, the HTTP routes, the console, and the
- * calls into which etcd's API is translated all come through here. The steps stand below in the
- * order in which they run:
+ * Takes every call through the same steps. That includes the calls of Quorate's gRPC API, of the
+ * HTTP API and of the console, and etcd calls after their translation to Quorate's API. The steps
+ * run in this order:
  *
  * <ol>
  *   <li>When the call opens: check its headers, begin its audit record, authenticate the caller,
@@ -199,8 +199,9 @@ public record Dispatcher(
         }
 
         /**
-         * Resolves the keyspace named by the call's header, or else the user's own default ("home")
-         * keyspace. That keyspace determines which consensus group serves the call.
+         * Finds the keyspace for requests that name none. A header of the call can specify that
+         * keyspace; otherwise it is the user's own default ("home") keyspace. The keyspace
+         * determines which consensus group serves the call.
          */
         private void selectKeyspace() {
             if (!selection.isPossible()) return;
@@ -229,19 +230,23 @@ public record Dispatcher(
 
         private void startReading() {
             // Once the caller is identified, lift the stricter memory limits for unauthenticated
-            // calls. Even an etcd call with a valid credential starts under those limits if this
-            // node lags and has not learned of the credential yet.
+            // calls. Even an etcd call with a valid credential starts under those limits, if this
+            // node is behind the leader and does not know the credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
-            // Ask for two requests, so the service can reject a unary call that sends a second.
+            // This call should have only one request. Ask gRPC for two, so that the service can see
+            // a second request and reject the call.
             if (type.clientSendsOneMessage()) call.request(2);
             else if (router.needsFirstRequest(port, spec, authorizer.group(), headers))
                 call.prefetch();
             else serve();
         }
 
-        /** Moves the call to the group of the keyspace that its first request names, if any. */
+        /**
+         * If the call's first request names a keyspace, assigns the call to the group that stores
+         * that keyspace.
+         */
         private void chooseGroup(Q request) {
             Optional<StatusRuntimeException> misrouted = selection.whyMustBeNamed();
             if (misrouted.isPresent()) {
@@ -316,7 +321,10 @@ public record Dispatcher(
             if (refusal.isPresent()) refuse(refusal.get());
         }
 
-        /** Counts a request toward its user's limits. Returns the refusal if one is reached. */
+        /**
+         * Counts a request toward its user's limits. Returns the error to send if the user has
+         * reached a limit.
+         */
         private Optional<StatusRuntimeException> chargeUser(Q request) {
             if (spec.is(MethodSpec.Trait.OF_ETCD)) return Optional.empty();
             return call.usage(() -> authorizer.openUsage(call))
@@ -324,9 +332,9 @@ public record Dispatcher(
         }
 
         /**
-         * Shortens the write timeouts in a batch of pipelined operations by the time that the batch
-         * has waited on this node, even if the batch will be forwarded. Returns any other request
-         * unchanged.
+         * If the request is a batch of operations in the streaming Pipeline RPC, subtracts the time
+         * that the batch has waited on this node from its write timeouts. This is done even if the
+         * batch will be forwarded. Any other request is returned unchanged.
          */
         @SuppressWarnings("unchecked") // The batch keeps its type.
         private Q withTimeLeft(Q request, long arrivedNanos) {
@@ -335,7 +343,10 @@ public record Dispatcher(
                     : request;
         }
 
-        /** Takes an authorized request. A single-request call is served only after half-close. */
+        /**
+         * Passes an authorized request on to the service. If the call has only one request, that
+         * request is held until the client half-closes the call.
+         */
         private void accept(Q request) {
             authorizer.admitted();
             if (first.isEmpty() && !call.isStarted()) {

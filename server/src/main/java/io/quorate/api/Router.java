@@ -43,10 +43,11 @@ import java.util.function.Supplier;
  *
  * <p><b>Which group?</b> The {@link Dispatcher} asks this first, because rights are checked in that
  * group. A client may name the group in a header, as the Java client does. Otherwise the group is
- * that of the request's keyspace ({@link #groupOf(Target)}). A request that names no keyspace uses
- * the keyspace in the call's header or the user's own default ("home") keyspace ({@link
- * #groupOf(GroupId, GroupId, Metadata)}), and else the cluster's default keyspace, which is in
- * group 1. {@link RoutingHeaders} has the exceptions that released clients rely on.
+ * the one that stores the request's keyspace ({@link #groupOf(Target)}). If the request names no
+ * keyspace, a header (or, for an etcd call, the port) can specify one, or the user can have their
+ * own default ("home") keyspace; see {@link #groupOf(GroupId, GroupId, Metadata)}. The last resort
+ * is the cluster's default keyspace, which is in group 1. {@link RoutingHeaders} describes the
+ * exceptions that released clients rely on.
  *
  * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
  * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
@@ -54,10 +55,11 @@ import java.util.function.Supplier;
  * what only the leader knows, such as the time that a lease has left.
  *
  * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
- * routed in the two steps above. A transaction that etcd would serve without a leader, such as one
- * of serializable reads, counts as a read there. Every node has the default keyspace, and
- * translates its calls itself. For another keyspace, {@link #routeEtcd} says on which node the
- * translation runs. If that is another node, {@link #route} picks it for the untranslated call.
+ * routed in the two steps above. If etcd would serve a transaction without a leader, for example
+ * because it has only serializable reads, the transaction is routed as a read. Every node has a
+ * replica of the default keyspace, so it translates the calls for that keyspace itself. For another
+ * keyspace, {@link #routeEtcd} decides whether this node or another one translates the call. In the
+ * second case, {@link #route} picks the node, and the call is forwarded untranslated.
  *
  * <p>A quorum keyspace has no leader, so every node takes its calls. Its protocol then passes each
  * write to a replica ({@code core.dynamo.WriteForwarder}).
@@ -66,13 +68,22 @@ import java.util.function.Supplier;
  */
 public final class Router {
 
-    /** What the translation of a method of etcd's API needs. {@code EtcdMethods} has the list. */
+    /**
+     * What a node needs from a keyspace's consensus group to translate an etcd call into calls of
+     * Quorate's API. {@code EtcdMethods} lists the need of each etcd method.
+     */
     public enum EtcdNeed {
-        /** Nothing of the keyspace's group, as for the list of members or a sign-in. */
+        /** The call does not use the keyspace's group. Examples: listing members, signing in. */
         NOTHING,
-        /** A replica's revision and history, as for the methods of keys, watches and leases. */
+        /**
+         * The call needs a replica's current revision and MVCC history. Examples: the key, watch
+         * and lease methods.
+         */
         REPLICA,
-        /** Only the group's leader, as for a wait for a lock or an election. */
+        /**
+         * The call needs to reach the group's leader, but needs no local replica. Examples: waiting
+         * for a lock, or campaigning in etcd's election API.
+         */
         LEADER
     }
 
@@ -111,7 +122,8 @@ public final class Router {
     private boolean isStopping;
 
     /**
-     * @param directory the newest directory of groups that this node has seen
+     * @param directory supplies this node's latest copy of the keyspace directory, which says which
+     *     group stores each keyspace, and on which nodes
      * @param members the cluster's members
      * @param nodeServices the services that belong to no group, such as the health check
      */
@@ -137,10 +149,11 @@ public final class Router {
      * Decides which node serves a call of a group. The first rule that applies wins:
      *
      * <ol>
-     *   <li>If other partitions hold some of the call's keys, the call is split among them, even if
-     *       that makes only one part. The {@link CallSplitter} also sends the deletion of a
-     *       partitioned or lost keyspace to group 1, and a transaction across partitions to its
-     *       lowest group.
+     *   <li>If other partitions hold some of the call's keys, the {@link CallSplitter} splits the
+     *       call by partition, even if that makes only one part. The splitter also reroutes two
+     *       kinds of call. The deletion of a partitioned or lost keyspace goes to the metadata
+     *       group (group 1). A transaction across partitions goes to the lowest-numbered of its
+     *       groups.
      *   <li>If the group has lost its data, the call fails.
      *   <li>A call that another member has forwarded is served here, or refused. It is not
      *       forwarded again.
@@ -270,8 +283,9 @@ public final class Router {
     }
 
     /**
-     * Whether to forward a call of a leader-only method to the leader. A pipeline whose first batch
-     * has only gets is served locally.
+     * Whether to forward a call to the leader, given that its method normally needs the leader. The
+     * streaming Pipeline RPC carries batches of reads and writes. If its first batch has only gets,
+     * the stream is served on this node instead.
      */
     private boolean needsLeader(MethodDescriptor<?, ?> method, GroupId group, Object first) {
         boolean onlyReads =
@@ -294,8 +308,9 @@ public final class Router {
     }
 
     /**
-     * The error for a stream's request that has keys outside the partition of the stream's group;
-     * empty if that group can serve the request.
+     * Checks a request that arrives on a stream. In a partitioned keyspace, a stream serves only
+     * the partition that {@code group} stores. Returns an error if the request has keys in another
+     * partition, and otherwise empty.
      */
     Optional<StatusRuntimeException> whyNotInStream(GroupId group, Object request) {
         return splitter.whyNotIn(group, request);
@@ -324,9 +339,9 @@ public final class Router {
     }
 
     /**
-     * Decides where a call of etcd's API runs. A node with a replica of the keyspace runs every
-     * call itself, and another node goes by what the call needs. Throws a gRPC error if the
-     * keyspace cannot serve the call.
+     * Decides which node translates and runs an etcd call. If this node has a replica of the
+     * keyspace, it runs every call itself. Otherwise the route depends on {@code need}. Throws a
+     * gRPC error if the keyspace cannot serve the call.
      */
     public EtcdRoute routeEtcd(SelectedKeyspace keyspace, EtcdNeed need) {
         GroupId id = keyspace.group();
@@ -346,8 +361,9 @@ public final class Router {
         return switch (need) {
             case NOTHING -> EtcdRoute.LOCAL_WITHOUT_REPLICA;
             case REPLICA -> EtcdRoute.REPLICA;
-            // A wait stays on this node, so that it outlives a replica that stops. But if this node
-            // reaches no leader, a follower may still reach one.
+            // If this node knows the group's leader, the call waits here for its lock or election,
+            // so that the wait survives when a replica stops. Otherwise forward the call to a
+            // replica, which might still be able to reach a leader.
             case LEADER ->
                     hasLeaderElsewhere(id) ? EtcdRoute.LOCAL_WITHOUT_REPLICA : EtcdRoute.REPLICA;
         };
@@ -381,21 +397,22 @@ public final class Router {
     }
 
     /**
-     * Chooses a call's group before its request is read: {@code named} if the client does its own
-     * routing, and otherwise {@code selected}.
+     * Chooses a call's group before its request is read. Returns {@code named} if the client does
+     * its own routing, and otherwise {@code selected}.
      *
-     * @param named the group that the call's headers name, by default group 1
-     * @param selected the group of the keyspace that the call's keyspace header names, or else of
-     *     the user's own default ("home") keyspace
+     * @param named the group that the call's headers name; if they name none, the default group
+     *     (group 1)
+     * @param selected the group of the call's keyspace. A header (or, for an etcd call, the port)
+     *     can specify that keyspace; otherwise it is the user's own default ("home") keyspace
      */
     static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
         return RoutingHeaders.isRoutedByClient(headers) ? named : selected;
     }
 
     /**
-     * The group of a request's keyspace; for several keyspaces, the lowest-numbered of their
-     * groups. The keyspace directory lists only keyspaces outside the default group, group 1, so
-     * any name that it does not list maps to group 1.
+     * The group that stores a request's keyspace. If the request names several keyspaces, returns
+     * the lowest-numbered of their groups. A name that is not in the keyspace directory maps to the
+     * default group (group 1), because the directory lists only the keyspaces of other groups.
      */
     GroupId groupOf(Target target) {
         return inLowestGroup(target)
@@ -437,7 +454,7 @@ public final class Router {
         return new GrpcErrors(peers, group);
     }
 
-    /** Begins to route calls to this node's replica of a consensus group or leaderless ring. */
+    /** Begins to route calls to this node's replica of a consensus group or quorum keyspace. */
     public void add(GroupId group, GroupCalls calls) {
         groups.put(group, new HostedGroup(calls, byName(calls.services())));
     }

@@ -23,7 +23,7 @@ final class BackupError extends IOException {
         this.reason = reason;
     }
 
-    /** The reason in the JSON form of the error. */
+    /** The error's code, such as {@link #NOT_CHECKED}. JSON output shows it as the reason. */
     String reason() {
         return reason;
     }

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  * The AWS SDK for Java is not enough: it reads only one of the two proxy variables, and does not
  * match domains in {@code NO_PROXY}.
  *
- * @param exceptions what to reach directly: hosts and domains, each perhaps with a port or with
- *     {@code *} for any text, and networks such as {@code 10.0.0.0/8}
+ * @param exceptions the entries of {@code NO_PROXY}, which are reached without a proxy. An entry is
+ *     a host, a domain, or a network such as {@code 10.0.0.0/8}. A host or domain can include a
+ *     port, and the wildcard {@code *}
  */
 record ProxyVariables(
         Optional<String> forHttps, Optional<String> forHttp, List<String> exceptions) {

@@ -102,7 +102,8 @@ record Divisions(ClusterView cluster, GroupState group) {
         boolean replicates = cluster.node(id).filter(Node::replicates).isPresent();
         if (leader.isEmpty() || !replicates || replica.getCorrupt()) return false;
         long applied = replica.getGroup().getAppliedIndex();
-        // Only a log that ends in the leader's term is known to match the leader's log.
+        // If the replica's last entry has the same term as the leader's last entry, its whole log
+        // matches the leader's log. Otherwise only its applied entries are known to match.
         long matching =
                 replica.getLastTerm() == leader.get().getLastTerm()
                         ? replica.getLastIndex()

@@ -158,8 +158,8 @@ final class Replacements {
     }
 
     /**
-     * The step that replaces a live member, which must keep running during the replacement to
-     * transfer its keys.
+     * The step that replaces a live member. The old member must keep running during the
+     * replacement, so that it can hand over its keys.
      */
     static Step ofRunning(ClusterView cluster, Node old) {
         var commands = new Commands(cluster);

@@ -95,8 +95,9 @@ abstract class MemberChangeCommand extends Subcommand {
     }
 
     /**
-     * The kvd command lines that start the new nodes, one per line. Empty if the cluster's status
-     * cannot be read, for example after Ctrl-C. That does not affect the membership change.
+     * Instructions for starting the new nodes, with one kvd command line for each node. Empty if
+     * the cluster's status cannot be read, for example after Ctrl-C; the membership change still
+     * goes ahead.
      *
      * @param site selects the site of the new nodes, if the cluster has sites
      */

@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 final class RewindPlan implements Closeable {
 
     /**
-     * A put, or a delete if {@code value} is empty. It is made only if the key still has {@code
-     * modRevision}; 0 means that the key must be absent.
+     * A put, or a delete if {@code value} is empty. The write is made only if the key's
+     * modification revision still equals {@code modRevision}; 0 means that the key must be absent.
      */
     record Write(Bytes key, Optional<Bytes> value, long modRevision) {
 
@@ -57,7 +57,10 @@ final class RewindPlan implements Closeable {
         }
     }
 
-    /** The memory limit of one plan. A rewind has two plans, and kvctl's heap is 512 MiB. */
+    /**
+     * The memory limit of one plan. A rewind keeps two plans at once, one for the writes that make
+     * the keyspace larger and one for the other writes. Both must fit in kvctl's heap of 512 MiB.
+     */
     static final long MEMORY_BYTES_MAX = 64 << 20;
 
     /** The heap overhead of a write's objects, beyond its key and value. */

@@ -70,8 +70,9 @@ public final class HeaderFormatter {
     }
 
     /**
-     * The suffix for a write's success message: ", revision 7" in a consensus keyspace. A quorum
-     * (Dynamo-style) keyspace has no revisions, so there it names the replicas: " on n1 and n3".
+     * The suffix for a write's success message. In a consensus keyspace, the suffix gives the
+     * revision: ", revision 7". A quorum (Dynamo-style) keyspace has no revisions, so the suffix
+     * names the replicas instead: " on n1 and n3".
      */
     public static String ofWrite(Header header) {
         return header.quorum()

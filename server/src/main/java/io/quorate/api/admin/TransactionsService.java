@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 record TransactionsService(GroupContext context, ServedGroup group, TxnDriver txns)
         implements TransactionsGrpc.AsyncService {
 
-    /** Caps a pause of transactions, in case the backup that asked for the pause crashes. */
+    /**
+     * The longest pause of cross-group transactions that a backup can request. The limit ensures
+     * that transactions resume even if the backup crashes.
+     */
     private static final long PAUSE_MILLIS_MAX = 30_000;
 
     @Override

@@ -8,14 +8,17 @@ import io.quorate.core.state.KeyValueMachine;
 record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
     /**
-     * Throws a gRPC error unless the cluster can have placed groups, which live on selected members
-     * only.
+     * Throws a gRPC error unless the cluster version supports placement: keeping a group's replicas
+     * on selected members only.
      */
     void requirePlacement() {
         require("placement", ClusterVersion.WITH_PLACEMENT);
     }
 
-    /** Throws a gRPC error unless all members support {@link ClusterVersion#WITH_RING_TYPES}. */
+    /**
+     * Throws a gRPC error unless all members support TTLs, counters, sets, limits and alterations
+     * in quorum keyspaces ({@link ClusterVersion#WITH_RING_TYPES}).
+     */
     void requireRingTypes(String feature) {
         require(feature, ClusterVersion.WITH_RING_TYPES);
     }

@@ -95,7 +95,8 @@ public record InternalKeyReader(InternalClient client) {
     }
 
     /**
-     * Lists one page of the keys and folders under a prefix, as JSON. The page starts after the key
+     * Lists one page of the keys under a prefix, as JSON. Keys that have a further "/" after the
+     * prefix are grouped into folders, as in a directory listing. The page starts after the key
      * {@code after}, or at the beginning if {@code after} is empty.
      */
     public CompletionStage<String> keys(
@@ -124,8 +125,9 @@ public record InternalKeyReader(InternalClient client) {
     }
 
     /**
-     * Formats the keys and folders as JSON. It groups keys into folders here too, because a leader
-     * that runs an older release ignores the request's delimiter.
+     * Formats keys and folders as JSON. A folder is a shared key prefix that ends in "/". The range
+     * request already asks for keys to be grouped into folders, but a leader of an older release
+     * ignores that. So this method groups the keys again.
      */
     private static String namesJson(Folders folders, List<RangeResponse> pages) {
         JsonText json = page(pages.getLast().getHeader(), pages.getLast().getMore()).list("keys");
@@ -232,7 +234,8 @@ public record InternalKeyReader(InternalClient client) {
                 .setKnowsPartitions(true)
                 .setLevel(
                         switch (level) {
-                            // Unspecified means the strongest level that the keyspace has.
+                            // Leave the level unspecified, so that the server uses the strongest
+                            // level that the keyspace supports.
                             case LINEARIZABLE -> ConsistencyLevel.CONSISTENCY_LEVEL_UNSPECIFIED;
                             case EVENTUAL -> ConsistencyLevel.EVENTUAL;
                         })

@@ -16,7 +16,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Collects the responses of one call, and completes a future on the console's loop. */
+/**
+ * Collects the responses of one call, and then completes a future with the decoded result. The
+ * future completes on the console's event loop.
+ */
 final class ResponseCollector<A, T> implements LocalCall.Caller<A>, StreamObserver<A> {
 
     private final EventLoopGroup loop;
@@ -33,7 +36,10 @@ final class ResponseCollector<A, T> implements LocalCall.Caller<A>, StreamObserv
         return result;
     }
 
-    /** Fails the future at the call's deadline, even if the node's loop hangs. */
+    /**
+     * Fails the future after {@code nanos}, the call's timeout. The timer runs on the console's
+     * event loop, so it fires even if the node's event loop hangs.
+     */
     void failAfter(long nanos) {
         Runnable expire = () -> onError(Status.DEADLINE_EXCEEDED.asRuntimeException());
         var timer = loop.schedule(expire, nanos, TimeUnit.NANOSECONDS);

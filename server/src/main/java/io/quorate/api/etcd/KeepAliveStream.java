@@ -32,7 +32,10 @@ final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest
         responses.setOnReadyHandler(this::next);
     }
 
-    /** Sends finished responses. Asks for another request only if the client is reading. */
+    /**
+     * Sends the responses of finished renewals. Asks gRPC for the next request only if the client
+     * keeps reading its responses.
+     */
     private void next() {
         if (call.hasEnded()) return;
         while (!inFlight.isEmpty() && inFlight.peek().state() == Future.State.SUCCESS)

@@ -43,12 +43,18 @@ final class TenantThrottle {
     /** The longest that a tenant's earlier large messages may delay its next large call. */
     private static final long DEBT_NANOS_MAX = 10 * SECOND;
 
-    /** A call is slow if it takes this long, and {@link #SLOW_FACTOR} times as long as usual. */
+    /**
+     * A call counts as slow if its latency exceeds both this value and {@link #SLOW_FACTOR} times
+     * the tenant's usual latency.
+     */
     private static final long SLOW_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final int SLOW_FACTOR = 4;
 
-    /** The table of tenants is cleared above this size, to drop deleted keyspaces. */
+    /**
+     * The table of tenants is cleared when it grows beyond this size. Otherwise the entries of
+     * deleted keyspaces would pile up.
+     */
     private static final int TENANTS_MAX = 4_096;
 
     private final ScheduledExecutorService loop;
@@ -105,8 +111,9 @@ final class TenantThrottle {
         private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
 
         /**
-         * The delayed call that has left the queue and is still running. The next queued call waits
-         * for it to end, because the next delay depends on the size of the running call's messages.
+         * The call that has been released from the queue and is still running, if any. The next
+         * queued call waits until the running call ends, because the next delay depends on how many
+         * bytes the running call transfers.
          */
         private Optional<Runnable> running = Optional.empty();
 
@@ -187,8 +194,9 @@ final class TenantThrottle {
             long nanos = now() - startedAt;
             boolean isBesideLarge = startedAt < largeUntil;
             double excess = nanos / Math.max((double) SLOW_NANOS_MIN, SLOW_FACTOR * usualNanos);
-            // Update the baseline latency when other tenants cannot be the cause of a delay: they
-            // had no large messages, or are already throttled to near the minimum rate.
+            // Update this tenant's usual latency only if other tenants cannot have delayed the
+            // call. That is the case if they had no large messages, or if they are already
+            // throttled to near the minimum rate.
             if (!isBesideLarge || rate() < 2 * BYTES_PER_SECOND_MIN)
                 usualNanos += (nanos - usualNanos) / 32;
             // Calls that began before the rate limit was last lowered say nothing about the new

@@ -34,12 +34,18 @@ public record ViewReads(
     /** The most open views (store snapshots) per node. An open view keeps old rows on disk. */
     private static final int OPEN_MAX = 256;
 
-    /** Receives a view on the event loop, and must {@link #close close} it. */
+    /**
+     * A callback that receives a view (a snapshot of the store) on the event loop. The callback
+     * must {@link #close close} the view.
+     */
     public interface ViewReader {
         void read(ResponseHeader header, KeyValueView view, int keyspace);
     }
 
-    /** Takes a view of the named keyspace as soon as the state satisfies the consistency level. */
+    /**
+     * Waits until this replica can serve a read of the keyspace at the given consistency level.
+     * Then takes a view (a snapshot of the store), and passes it to {@code then}.
+     */
     public void begin(
             ReadLevel level,
             String keyspace,
@@ -112,8 +118,8 @@ public record ViewReads(
     }
 
     /**
-     * Runs a query on a view of the state and closes the view, then calls {@code then}. All of this
-     * happens in the thread pool.
+     * Runs a query on a view (a snapshot of the store), closes the view, and passes the result to
+     * {@code then}. All of this happens in the thread pool.
      */
     public <T> void onPool(
             KeyValueView view,

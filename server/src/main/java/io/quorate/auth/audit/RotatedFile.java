@@ -95,7 +95,7 @@ final class RotatedFile {
         }
     }
 
-    /** The cause of a failure, for an operator. */
+    /** Describes the cause of an I/O failure, in words meant for an operator. */
     static String describe(IOException failure) {
         return switch (failure) {
             case NoSuchFileException _ -> "its directory does not exist";
