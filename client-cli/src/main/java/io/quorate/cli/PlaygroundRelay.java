@@ -28,7 +28,8 @@ final class PlaygroundRelay {
 
     /**
      * How many bytes at the start of a connection to search for the {@code Hello} message, which
-     * names the two nodes. Simulated partitions do not affect a connection without that message.
+     * names the nodes at both ends. If the relay finds no such message, simulated partitions never
+     * cut the connection.
      */
     private static final int OPENING_BYTES_MAX = 4096;
 
@@ -38,8 +39,9 @@ final class PlaygroundRelay {
     private final Socket caller;
 
     /**
-     * The control file for the two nodes that this connection links. While the file exists, the
-     * link is cut. Shared by the threads of both directions.
+     * The path of the file that simulates a partition between this connection's two nodes. While
+     * that file exists, the link is cut. Empty until the two nodes are known. Shared by the two
+     * threads that copy bytes, one in each direction.
      */
     private volatile Optional<Path> cut = Optional.empty();
 

@@ -22,13 +22,13 @@ import java.util.function.Supplier;
  * The checks that refuse a call by its headers alone, before its caller is known. Runs on the event
  * loop.
  *
- * @param lostDisk the error to send if this node has lost its disk. If the cluster was restored
- *     from a backup, such a node also has the wrong cluster id. This error then replaces the one
- *     about the cluster id, because it names the real cause
- * @param isBeforeEpoch whether this node's epoch is lower than the given epoch, which a client has
- *     seen. The epoch counts the cluster's restores and promotions of a standby site
- * @param pausedNanos how long the data now being read may have waited in its socket while the event
- *     loop was paused
+ * @param lostDisk supplies the error to send if this node has lost its disk. In a cluster that was
+ *     restored from a backup, such a node also has the wrong cluster id. The lost-disk error is
+ *     then sent instead of the wrong-cluster error, because it names the real cause
+ * @param isBeforeEpoch tests whether this node's epoch is lower than an epoch that a client has
+ *     seen. The epoch rises each time the cluster is restored or a standby site is promoted
+ * @param pausedNanos supplies the longest time that the request now being read can have waited in
+ *     its socket while the event loop was paused
  */
 public record HeaderChecks(
         long clusterId,

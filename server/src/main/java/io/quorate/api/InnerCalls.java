@@ -29,9 +29,10 @@ public final class InnerCalls {
     private final BooleanSupplier hasEnded;
 
     /**
-     * {@code connection} holds the network addresses and TLS certificate that the inner calls
-     * report as their transport attributes. {@code hasEnded} tells whether the client's call has
-     * ended. An inner call that starts after that gets {@code CANCELLED}.
+     * @param connection the network addresses and TLS certificate that the inner calls report as
+     *     their transport attributes
+     * @param hasEnded tells whether the client's call has ended. An inner call that starts after
+     *     that fails with {@code CANCELLED}
      */
     public InnerCalls(EventLoop loop, Attributes connection, BooleanSupplier hasEnded) {
         this.hasEnded = hasEnded;
@@ -48,7 +49,7 @@ public final class InnerCalls {
         return new InnerCall<>(context, method, caller);
     }
 
-    /** Tells all open calls that their callers can accept responses again. */
+    /** Tells each open inner call that its caller is ready for more responses. */
     public void ready() {
         List.copyOf(open).forEach(InnerCall::ready);
     }
@@ -62,7 +63,7 @@ public final class InnerCalls {
         }
     }
 
-    /** One inner call, with one request. */
+    /** One in-process call that this node makes to serve a client's call. It sends one request. */
     public final class InnerCall<Q, A> implements LocalCall.Caller<A> {
 
         private final LocalCall.Caller<A> caller;

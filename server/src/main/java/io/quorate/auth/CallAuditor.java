@@ -40,7 +40,10 @@ final class CallAuditor implements AuditedCall.Origin {
         return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
-    /** True for sign-in and admin calls, which are refused while the audit log is unwritable. */
+    /**
+     * Whether the call must be refused while the audit log cannot be written. That is true of
+     * sign-in and admin calls.
+     */
     private boolean needsLine() {
         return switch (authorizer.policy) {
             case ACCESS_OPEN,

@@ -21,7 +21,10 @@ public final class Secrets {
 
     private static final int PASSWORD_BYTES_MAX = 1_024;
 
-    /** The hash method. Each hash names its method and rounds, so that they can change later. */
+    /**
+     * The algorithm for password hashes. Each stored hash includes the algorithm's name and the
+     * number of rounds, so that both can be changed later.
+     */
     private static final String METHOD = "pbkdf2-sha256";
 
     private static final int SALT_BYTES = 16;
@@ -50,7 +53,7 @@ public final class Secrets {
         return text(rounds, new byte[SALT_BYTES], new byte[KEY_BYTES]);
     }
 
-    /** Whether a password has this hash. It computes PBKDF2, which is slow on purpose. */
+    /** Whether the password matches the stored hash. Computes PBKDF2, which is slow on purpose. */
     public static boolean matches(String password, String hash) {
         String[] parts = hash.split("\\$", -1);
         if (!parts[0].equals(METHOD)) return false;
@@ -98,7 +101,9 @@ public final class Secrets {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Cryptographic code that needs only algorithms that every JDK provides. */
+    /**
+     * Cryptographic code that uses only standard JDK algorithms, and so is not expected to throw.
+     */
     interface Algorithm<T> {
         T run() throws GeneralSecurityException;
     }

@@ -17,9 +17,10 @@ import java.util.TreeMap;
  * The backups at a destination, as their names and manifests describe them. Listing the backups
  * neither downloads nor checks their data.
  *
- * @param all oldest first
- * @param newest the backup that a restore takes without {@code --name}; empty if there is no
- *     backup, or if the backups come from unrelated or forked histories (timelines)
+ * @param all the backups, oldest first
+ * @param newest the backup that a restore uses if {@code --name} is not given. Empty if there is no
+ *     backup. Also empty if the backups are not all on one timeline, because they come from
+ *     unrelated clusters or from timelines that have diverged
  */
 public record StoredBackups(List<Summary> all, Optional<Summary> newest) {
 
@@ -35,9 +36,10 @@ public record StoredBackups(List<Summary> all, Optional<Summary> newest) {
     /**
      * The cluster that a backup was taken from.
      *
-     * @param lineage the cluster's histories (timelines), oldest first. Each restore or failover
-     *     begins a new history, and the backup belongs to the last. Empty before cluster version 10
-     * @param revisions the revision of each group in the backup, by the group's number
+     * @param lineage the cluster's timelines, oldest first. Each restore or failover begins a new
+     *     timeline, and the backup belongs to the last timeline in the list. Empty if the cluster
+     *     version was below 10
+     * @param revisions the revision of each consensus group in the backup, keyed by group number
      */
     public record Source(
             long clusterId, List<History> lineage, SortedMap<Integer, Long> revisions) {}

@@ -39,18 +39,20 @@ import java.util.function.Consumer;
  */
 final class FactCollector {
 
-    /** How many nodes are asked to forward the request to one member. */
+    /** The most nodes that are asked to forward the doctor's request to any one member. */
     private static final int RELAYS_MAX = 3;
 
     /**
-     * How long to wait for the other members after the first response, in fifths of the timeout.
-     * The first response gets the whole timeout, because it may include a slow sign-in.
+     * How long to wait for the remaining members once the first response has arrived, in fifths of
+     * the timeout. The wait for the first response can last the whole timeout, because it may
+     * include a slow sign-in.
      */
     private static final int WAIT_FIFTHS = 3;
 
     /**
-     * The errors that prove that a node is running. They include {@code NOT_CONFIRMED}: a node
-     * returns that when the caller seems to lack a permission, but no leader can confirm this.
+     * The errors that only a running node can return. {@code NOT_CONFIRMED} is one of them: a node
+     * returns that error when the caller seems to lack a permission, and the node cannot reach a
+     * leader to confirm that its permissions are current.
      */
     private static final Set<Reason> REFUSALS =
             EnumSet.of(
@@ -69,7 +71,7 @@ final class FactCollector {
     private final Map<String, Facts.Answer> answers = new TreeMap<>();
     private final Map<String, KvException> errors = new LinkedHashMap<>();
 
-    /** The target member of each forwarded request that is still in flight. */
+    /** For each unanswered request that was sent through another node, the target member's id. */
     private final List<String> awaited = new ArrayList<>();
 
     private long deadlineNanos;
@@ -212,10 +214,12 @@ final class FactCollector {
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
      *
-     * <p>One node's rejection of the credentials is ignored if another member has accepted them,
-     * because a node that has missed a disaster recovery rejects even a valid auth token. The
-     * accepting member does not count if its data directory is new and the other members have not
-     * confirmed that directory yet.
+     * <p>If one node rejects the credentials but another member accepts them, the rejection is
+     * ignored. The reason is that a node that has missed a disaster recovery rejects even a valid
+     * auth token.
+     *
+     * <p>A member's acceptance does not count while that member has a new data directory that the
+     * other members have not confirmed yet.
      */
     private void requireAccess() {
         boolean isAccepted =

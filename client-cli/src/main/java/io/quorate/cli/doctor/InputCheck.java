@@ -105,9 +105,10 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // Accept a report on an unknown node if all logs are empty, as after a wipe of all disks.
-        // The nodes then know only the initial members, and the reported node may have joined
-        // later, before the wipe.
+        // If the cluster's log and the inspected node's logs are all empty, as after a wipe of all
+        // disks, accept the report even if the cluster does not know that node. After a wipe the
+        // cluster knows only its initial members, and the inspected node may be a member that was
+        // added later.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

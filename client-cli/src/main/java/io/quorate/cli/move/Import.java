@@ -35,8 +35,9 @@ final class Import {
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Caps the safety margin when {@link #skipRevisions} advances the cluster's revision. The new
-     * revision exceeds this cap only if etcd's own revision has already reached it.
+     * The highest revision to which {@link #skipRevisions} advances the cluster as a safety margin.
+     * If etcd's revision is already this high, the cluster advances to just past etcd's revision,
+     * without a margin.
      */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
@@ -53,8 +54,9 @@ final class Import {
     private long savedAtNanos;
 
     /**
-     * Imports the keys with a prefix. {@code refused} is called for each key that the keyspace
-     * cannot accept.
+     * Prepares an import of the keys that start with {@code prefix}.
+     *
+     * @param refused called for each key that the keyspace cannot accept
      */
     Import(
             ImportPolicy policy,
@@ -95,9 +97,9 @@ final class Import {
     }
 
     /**
-     * Imports the keys, and returns warnings.
+     * Imports the keys, and returns warnings for the user.
      *
-     * @param target the keyspace as it was just described
+     * @param target the state of the destination keyspace, read just before the import
      * @param file the checkpoint file, which is deleted when the import is complete
      */
     List<String> run(Source source, KvClient client, KeyspaceState target, Optional<Path> file)
@@ -190,13 +192,15 @@ final class Import {
      * Advances this cluster's revision beyond that of the imported etcd cluster. Otherwise a client
      * that resumes a watch at its last etcd revision would get no events. Returns a warning if the
      * revision cannot be advanced.
+     *
+     * @param ofSource the revision of the etcd cluster; if 0, this method does nothing
      */
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Skip to twice the dump's etcd revision, as a safety margin. etcd's clients may have
-            // seen higher revisions than the dump's, because etcd may keep taking writes to keys
-            // that were not dumped.
+            // Skip to twice etcd's revision at the time of the dump, as a safety margin. After the
+            // dump, etcd may have taken more writes to keys that were not dumped, so its clients
+            // may have seen higher revisions.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

@@ -20,9 +20,9 @@ import java.util.OptionalLong;
 final class ImportStats {
 
     /**
-     * The name of a checkpoint field. A resumed import detects a wiped cluster by checking that the
-     * key in this field still exists. The field holds the last key that the import stored without a
-     * TTL, or is empty if there is no such key.
+     * The name of the checkpoint field that holds the last key that the import stored without a
+     * TTL. The field is empty if there is no such key. A resumed import checks that this key still
+     * exists, in order to detect a cluster that has been wiped.
      */
     static final String WITNESS = "witness";
 
@@ -74,8 +74,8 @@ final class ImportStats {
 
     void restore(JsonFields saved) throws JsonParseException {
         for (KeyOutcome outcome : KeyOutcome.values()) {
-            // These two counts are missing from checkpoints written before quorum keyspaces
-            // existed.
+            // A checkpoint written by a release without quorum keyspaces has no counts for these
+            // two outcomes.
             boolean mayLack =
                     outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
             if (mayLack && !saved.has(outcome.name())) continue;

@@ -19,10 +19,11 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * The valid beginning of an interrupted export file. The rest may be half a line if kvctl was
- * killed, or zeros after a power cut.
+ * The valid beginning of the file that an interrupted export left behind. What follows in the file
+ * can be half a line if kvctl was killed, or zeros after a power cut.
  *
- * @param bytes the length of the valid beginning: the header line and the complete keys
+ * @param bytes the length of the valid beginning, which consists of the header line and the lines
+ *     of all completely exported keys
  */
 record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValue, long bytes) {
 

@@ -81,13 +81,15 @@ public record ClusterHealth(
     }
 
     /**
-     * A revision that includes all acknowledged writes.
+     * A revision of the keyspace that includes all acknowledged writes, found by a linearizable
+     * read.
      *
-     * @throws KvException if no majority confirms one
+     * @throws KvException if no majority of the members confirms the read
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // Describing a keyspace is a linearizable read, so its revision includes all acknowledged
-        // writes. A get would work too, but needs a key stored in this consensus group.
+        // Describing a keyspace is a linearizable read, so the revision in the response includes
+        // all acknowledged writes. Unlike a get, it needs no key that is stored in the right
+        // consensus group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
@@ -126,7 +128,10 @@ public record ClusterHealth(
         return " does not answer";
     }
 
-    /** The problems that the reachable members have in a consensus group other than the first. */
+    /**
+     * The problems that the reachable members have in one consensus group. Not used for group 1,
+     * the group that stores the cluster's metadata and default keyspace.
+     */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();
         if (!group.hasLeader()) return List.of(name + " has no leader");

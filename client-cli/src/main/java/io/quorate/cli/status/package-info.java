@@ -1,6 +1,7 @@
 /**
- * {@code kvctl status}, {@code health} and {@code top}. Commands in other packages also use the
- * views of the cluster defined here; this package must not depend on those other packages.
+ * {@code kvctl status}, {@code health} and {@code top}. Commands in other packages also use this
+ * package's classes to fetch the cluster's status. This package must not depend on those other
+ * packages.
  *
  * <p>Start reading at {@code MemberStatuses}.
  */

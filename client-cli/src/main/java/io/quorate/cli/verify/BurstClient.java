@@ -45,8 +45,8 @@ final class BurstClient {
 
     /**
      * Creates a client that sends {@link #SIZE} operations at a time. The checkers allow only one
-     * outstanding operation per client, so the operations are recorded under that many different
-     * client numbers, starting at {@code firstNumber}.
+     * outstanding operation per client. So each operation of a burst is recorded under its own
+     * client number, counting up from {@code firstNumber}.
      */
     BurstClient(
             int firstNumber,
@@ -66,7 +66,10 @@ final class BurstClient {
         pipeline(client);
     }
 
-    /** Runs a pipeline with exactly-once writes, which are sent again if the stream breaks. */
+    /**
+     * Like {@link #pipeline()}, but with exactly-once writes, which the client library sends again
+     * if the stream breaks.
+     */
     void pipelineExactlyOnce() {
         registered().ifPresent(this::pipeline);
     }

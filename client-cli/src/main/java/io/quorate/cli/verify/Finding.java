@@ -23,9 +23,9 @@ import java.util.Optional;
 public record Finding(String checker, Verdict verdict) {
 
     /**
-     * Tells the checker to verify all four session guarantees (read-your-writes, monotonic reads,
-     * monotonic writes, writes-follow-reads) for an operation in a session, and none for any other
-     * operation.
+     * Tells the checker which session guarantees to verify. An operation in a session must meet all
+     * four: read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. An
+     * operation outside a session need not meet any.
      */
     private static final Promises IN_SESSIONS = (operation, _) -> operation.session() != 0;
 

@@ -43,9 +43,11 @@ record MembershipSafetyChecks(
             new AvailabilityImpact(false, "is not open on any member yet");
 
     /**
-     * Proposes a membership change, unless the change would make a keyspace unavailable. This
-     * method does not check group 1, which stores the membership, or the keyspaces in it. Group 1's
-     * consensus engine itself checks that the change is valid and keeps that group's quorum.
+     * Proposes a membership change, unless the change would make a keyspace unavailable.
+     *
+     * <p>The check skips group 1, the consensus group that stores the membership, and so also the
+     * keyspaces stored in that group. Group 1's consensus engine makes its own check that the
+     * change is valid and leaves the group a quorum.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         requireReadable(change);
@@ -161,7 +163,10 @@ record MembershipSafetyChecks(
         return first.engineView().members();
     }
 
-    /** The impact on each group and ring, starting with group 1. */
+    /**
+     * The effect on the availability of each consensus group and each quorum keyspace. The first
+     * element is for group 1, which stores the cluster's metadata.
+     */
     private List<KeyspaceImpact> impacts(
             ClusterSurvey survey,
             BiFunction<GroupId, GroupAvailability, AvailabilityImpact> onGroup,

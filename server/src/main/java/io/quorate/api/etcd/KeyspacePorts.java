@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maps each dedicated etcd port to the one keyspace that it serves. Also an interceptor for
- * Quorate's own API, whose calls it refuses on those ports.
+ * Maps each dedicated etcd port to the one keyspace that the port serves. Such a port serves only
+ * etcd's API, so this class is also an interceptor that refuses calls to Quorate's own API there.
  */
 public final class KeyspacePorts implements ServerInterceptor {
 

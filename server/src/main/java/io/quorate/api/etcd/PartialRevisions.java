@@ -28,9 +28,10 @@ import java.util.function.BooleanSupplier;
 final class PartialRevisions {
 
     /**
-     * Sets each group's guaranteed share of the buffer memory: the node's limit ({@code bytesMax})
-     * divided by this number. A group's watches may buffer that share even if other groups have
-     * used up the limit, until the node's total exceeds twice the limit.
+     * The node's limit on buffered events ({@code bytesMax}) divided by this number is each
+     * consensus group's guaranteed share. A group's watches may buffer up to that share even if
+     * other groups have used up the limit. The guarantee ends when the node's total exceeds twice
+     * the limit.
      */
     private static final int GUARANTEED_DIVISOR = 16;
 

@@ -35,8 +35,10 @@ import java.util.function.Predicate;
 
 /**
  * One request to Quorate's API on behalf of an etcd client. This class sets each attempt's timeout,
- * and decides after which failures a retry is safe. It reads responses until the call ends or
- * {@code goesOn} returns false, and completes with the last response. Runs on the event loop.
+ * and decides after which failures a retry is safe. Runs on the event loop.
+ *
+ * <p>The request's result is the last response read. Responses are read until the call ends, or
+ * until the predicate {@code goesOn} returns false for a response.
  */
 final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
 
@@ -52,10 +54,13 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     /** How often an in-flight lease renewal checks whether the group's leader has changed. */
     private static final long LEADER_CHECK_MILLIS = 100;
 
-    /** The timeout for one page of a keyspace's dump. */
+    /** The timeout for reading one page of keys or leases while a keyspace is dumped. */
     private static final long DUMP_MILLIS = 60_000;
 
-    /** The timeout of a call with a password. On a busy member, hashing may queue for seconds. */
+    /**
+     * The timeout of a request that carries a password. It is long because on a busy member the
+     * password can wait for seconds to be hashed.
+     */
     private static final long PASSWORD_MILLIS = 30_000;
 
     private final EtcdCall call;
@@ -66,7 +71,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private long startNanos = System.nanoTime();
     private Optional<A> last = Optional.empty();
 
-    /** The attempt that is under way, with its result and its timer. */
+    /** The attempt that is under way. The next two fields hold its result and its timer. */
     private InnerCall<Q, A> attempt;
 
     private CompletableFuture<A> result;
@@ -94,8 +99,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Starts retrying after the caller's own first attempt, started at {@code firstNanos}, has
-     * failed.
+     * Retries a request whose first attempt was made outside this class and has failed.
+     *
+     * @param firstNanos when the first attempt started
      */
     CompletableFuture<A> sendAgain(long firstNanos, StatusRuntimeException failure) {
         startNanos = firstNanos;
@@ -189,12 +195,12 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * One attempt's timeout. Empty for forwarded calls, and for reads, which are local and have
-     * their own timeout.
+     * One attempt's timeout. Empty for a call that can be forwarded to another member. Also empty
+     * for gets, range reads and reads of the local replica, which have their own timeout.
      */
     private Optional<Long> timeoutMillis() {
-        // A forwarded call needs no timeout here: the remote replica enforces its own, and pings
-        // detect if that replica has died.
+        // A call that can be forwarded to another member needs no timeout here. The replica that
+        // serves the call enforces its own timeout, and pings detect if that member has died.
         if (EtcdMethods.isForwardable(method) || isLocal) return Optional.empty();
         return switch (request) {
             case GetRequest _, RangeRequest _ -> Optional.empty();
@@ -208,10 +214,13 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this request waits for, or removes, a key that is already in a lock's queue. Such a
-     * request is retried without a time limit while the cluster elects a leader. For a waiting
-     * request, etcd does the same. A removal must not give up either: the key of a failed call
-     * would stay in the queue, and acquire a lock that no client is waiting for.
+     * Whether this request concerns a key that is already in a lock's queue: it either waits for
+     * the key to get the lock, or removes the key. Such a request is retried without a time limit
+     * while the cluster elects a leader.
+     *
+     * <p>A waiting request keeps waiting because it does so in etcd. A removal must not give up,
+     * because the key of a failed call would then stay in the queue, and would get the lock
+     * although no client is waiting for it.
      */
     private boolean isQueuedForLock() {
         return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)

@@ -31,13 +31,22 @@ import java.util.function.Supplier;
  */
 final class MixedConnection extends ChannelInboundHandlerAdapter {
 
-    /** The limit on concurrent streams. A proxy opens another connection for more. */
+    /**
+     * The most concurrent HTTP/2 streams on one connection. A proxy that needs more streams opens
+     * another connection.
+     */
     private static final int STREAMS_MAX = 256;
 
-    /** Added to a connection's flow-control window, so that a stalled stream blocks no other. */
+    /**
+     * The bytes added to a connection's HTTP/2 flow-control window. They keep stalled streams from
+     * using up the window and blocking the connection's other streams.
+     */
     static final int EXTRA_WINDOW_BYTES = 2 * STREAMS_MAX * Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
-    /** The limit on headers. It fits an 8 KiB key with each byte escaped, and a session token. */
+    /**
+     * The size limit of a request's headers. It leaves room for a session token, and for a path
+     * with an 8 KiB key in which every byte is escaped.
+     */
     private static final int HEADER_BYTES_MAX = 96 << 10;
 
     private static final long IDLE_SECONDS = 60;

@@ -8,9 +8,11 @@ import io.quorate.v1.PipelineResult;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sends a batch of pipeline results, and reports the operations to the metrics. To read the clock
- * only once per batch, it reports just two latencies: that of the first read and that of the first
- * write. These two operations have waited longest.
+ * Sends the results for one batch of a pipeline (the streaming RPC that carries batches of
+ * operations), and reports the operations to the metrics.
+ *
+ * <p>Only two latencies are reported per batch, so that the clock is read only once. They are the
+ * latencies of the batch's first read and first write, which have waited longest.
  */
 public final class PipelineResponder {
 

@@ -42,7 +42,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
 
     /**
      * Submits a request to the quorum keyspace. If the request fails, ends the client's call with
-     * the error. Runs {@code releaseMemory} whatever the reply is.
+     * the error.
+     *
+     * @param releaseMemory runs when the request ends, whether it succeeded or failed
      */
     <R extends RingReply> void submit(
             RingRequest call,
@@ -75,9 +77,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * A response header with only the ids of the cluster, node and replica set, and the epoch
-     * (which rises at each restore or disaster failover). A quorum keyspace is leaderless, so it
-     * has no term or revision to report.
+     * A response header with only the epoch and the ids of the cluster, the node and the keyspace's
+     * replica group. The epoch rises at each restore or disaster failover. A quorum keyspace is
+     * leaderless, so it has no term or revision to report.
      */
     ResponseHeader.Builder header() {
         return headers.ofEpoch(ring.epoch());
@@ -88,9 +90,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for a delete. It includes a receipt, the report of the quorum operation.
-     * For a counter or set, the receipt's {@code values} field is 1 if part of the counter or set
-     * survived the delete, and 0 otherwise.
+     * The response header for a delete. The header includes a receipt, which reports the replicas
+     * that took part. For a counter or set, the receipt's {@code values} field is 1 if part of the
+     * counter or set survived the delete, and 0 otherwise.
      */
     ResponseHeader ofDelete(RingRequestOptions options, RingReply.Done done) {
         var receipt = receipt(done.receipt()).toBuilder();
@@ -115,9 +117,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for the first step of a two-step delete, which only reads the key's
-     * causal context. The header reports no write, so the client knows that it must still send the
-     * delete, with that context.
+     * The response header for the first step of a two-step delete. In that step the client only
+     * reads the key's causal context. In the second step it sends the delete with that context.
+     * This header reports no write, which tells the client that the second step is still needed.
      */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =
@@ -186,8 +188,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The gRPC error for a request that a quorum keyspace refused. Unlike a consensus group's
-     * errors, every UNAVAILABLE has a retry delay, and TOO_LARGE maps to RESOURCE_EXHAUSTED.
+     * The gRPC error for a request that a quorum keyspace refused. The errors differ from those of
+     * a consensus group in two ways: every UNAVAILABLE error carries a retry delay, and TOO_LARGE
+     * maps to RESOURCE_EXHAUSTED.
      */
     private static StatusRuntimeException status(RingReply.Refused refused) {
         ApiError error = ApiError.valueOf(refused.reason().name());

@@ -38,8 +38,9 @@ import java.util.function.Supplier;
 
 /**
  * Changes and reads users and roles, which are stored in consensus group 1. Runs on the event loop.
- * If another member leads that group, {@code otherLeader} supplies a channel to that member's peer
- * port.
+ *
+ * @param otherLeader supplies a channel to the peer port of group 1's leader; empty unless another
+ *     member is the leader
  */
 public record AccountChanges(
         EventLoop loop,
@@ -48,8 +49,8 @@ public record AccountChanges(
         Supplier<Optional<Channel>> otherLeader) {
 
     /**
-     * After a change of users or roles, the response waits at most this long for all other groups
-     * to copy the change from group 1.
+     * The longest time that the response to a change of users or roles is delayed. The change is
+     * made in group 1, and the response waits for all other consensus groups to copy it.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -80,10 +81,10 @@ public record AccountChanges(
     }
 
     /**
-     * Proposes a change of accounts, and responds to the call.
+     * Proposes a change of users or roles to group 1, which stores them, and responds to the call.
      *
-     * @param response the response to send. This method adds the header, and a list of the
-     *     keyspaces whose groups have not copied the change yet
+     * @param response the response to send. This method adds the header. It also adds the names of
+     *     the keyspaces whose consensus groups have not yet copied the change from group 1
      */
     void submit(
             Permit permit,
@@ -102,9 +103,12 @@ public record AccountChanges(
     }
 
     /**
-     * Refuses a change of users or roles while authentication is off, unless the change turns it
-     * on. A command submitted while authentication is off names no caller. If authentication were
-     * turned on before that command is applied, the command would escape the permission check.
+     * Refuses a change of users or roles while authentication is off, unless the change turns
+     * authentication on.
+     *
+     * <p>A command that is submitted while authentication is off does not record its caller. If
+     * authentication were turned on before that command is applied, the command would bypass the
+     * permission check.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
@@ -133,10 +137,10 @@ public record AccountChanges(
 
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
-        // In etcd, a client adds the user root before it enables authentication. Quorate creates
-        // root automatically, with an empty password hash, so "add user root" arrives here and only
-        // sets the password. If the client gives no password, store the NO_PASSWORD marker. With an
-        // empty hash, it would look as if the client had never added root.
+        // An etcd client adds the user root before it enables authentication. In Quorate, root
+        // already exists, with an empty password hash. So etcd's "add user root" arrives here and
+        // only sets the password. If the client gives no password, store the NO_PASSWORD marker,
+        // because an empty hash would look as if the client had never added root.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->
@@ -146,9 +150,10 @@ public record AccountChanges(
     }
 
     /**
-     * Wraps a call so that its response waits, up to a timeout, until the other groups have copied
-     * the change of users or roles. Only keyspaces that the caller may see are waited for, or
-     * reported as lagging.
+     * Wraps the call of a change to users or roles, so that its response waits until the other
+     * consensus groups have copied the change from group 1. After a timeout the response is sent
+     * anyway, and names the keyspaces that still lag. Keyspaces that the caller may not see are
+     * neither waited for nor named.
      */
     private StreamObserver<AccountsResponse> afterCopies(
             Permit permit, StreamObserver<AccountsResponse> call) {
@@ -180,8 +185,10 @@ public record AccountChanges(
     }
 
     /**
-     * Does a linearizable read of the accounts. Requires root, and that authentication is on.
-     * {@code then} may throw a gRPC error, which fails the call.
+     * Does a linearizable read of the users and roles. Fails the call unless authentication is on
+     * and the caller has the root right.
+     *
+     * @param then receives the state that was read. If it throws a gRPC error, the call fails
      */
     void read(StreamObserver<?> call, BiConsumer<KeyValueMachine, ResponseHeader> then) {
         Permit permit = Permit.ofCall();

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Writes the audit lines of one call: a line at its first response, or at its end if it has no
- * response. A stream that fails later gets a second line, and a pipeline gets a line for each
- * operation. Runs on the event loop, but services may respond from any thread.
+ * Writes the audit lines of one call. A call gets one line at its first response, or at its end if
+ * it has no response. A stream that fails after its first response gets a second line. A pipeline
+ * (the streaming RPC that carries batches of operations) gets a line for each operation.
+ *
+ * <p>Runs on the event loop, but services may respond from any thread.
  */
 public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -39,7 +41,10 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private static final String OK = "OK";
 
-    /** The outcome if the client left before the result was known. A write may still be applied. */
+    /**
+     * The outcome to log if the client left before the result was known. A write with this outcome
+     * may still take effect.
+     */
     private static final String CANCELLED = "CANCELLED";
 
     private record Operation(String call, String subject) {
@@ -53,12 +58,16 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Origin origin;
     private final String name;
 
-    /** The pipeline's operations that await results, in the order that the results will come. */
+    /**
+     * The unanswered operations of a pipeline (the streaming RPC that carries batches of
+     * operations), in the order in which their results will arrive.
+     */
     private final Queue<Operation> pending = new ArrayDeque<>();
 
     /**
-     * The number of unanswered operations that did not fit into {@code pending} because of the
-     * memory limit. They get no audit line. Their results arrive after those of {@code pending}.
+     * The number of unanswered pipeline operations that were left out of {@code pending} because
+     * the audit log's memory limit was reached. These operations get no audit line. Their results
+     * arrive after the results of all operations in {@code pending}.
      */
     private int untracked;
 
@@ -97,8 +106,8 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
             @Override
             public void onComplete() {
-                // Write the audit line if it is still missing: gRPC ends a call by itself if a
-                // request is too long or malformed.
+                // If a request is too long or malformed, gRPC ends the call by itself, and no audit
+                // line has been written yet. Write the line now in that case.
                 log.onLoop(() -> end(CANCELLED));
                 super.onComplete();
             }

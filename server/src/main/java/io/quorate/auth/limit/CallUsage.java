@@ -22,10 +22,16 @@ public final class CallUsage {
     private final ServerCall<?, ?> call;
     private final InetSocketAddress connection;
 
-    /** The requests not fully answered, oldest first. Each holds memory while it is listed here. */
+    /**
+     * The requests that are not fully answered, oldest first. A request's memory counts toward the
+     * user's limit while the request is in this queue.
+     */
     private final Queue<RequestCost> unanswered = new ArrayDeque<>();
 
-    /** How many operations of the oldest request in {@code unanswered} already have a response. */
+    /**
+     * How many operations of the oldest unanswered request already have a result. A request can be
+     * a batch of several operations, whose results may be sent in several responses.
+     */
     private long answered;
 
     private long unreadBytes;
@@ -40,8 +46,8 @@ public final class CallUsage {
     }
 
     /**
-     * Counts a request toward the user's limits. If a limit is reached, returns the error to send
-     * instead.
+     * Counts a request toward the user's limits, and returns empty. If the user has reached a
+     * limit, does not count the request, and returns the error to send to the client.
      */
     public Optional<StatusRuntimeException> admit(
             Object request, RequestCost.Kind kind, CallMeter meter) {
@@ -86,7 +92,10 @@ public final class CallUsage {
         }
     }
 
-    /** Called once all responses so far are sent. Stops charging their memory to the user. */
+    /**
+     * Called when the connection has sent all responses that it was given. Stops counting their
+     * memory toward the user's limit.
+     */
     public void drained() {
         synchronized (user) {
             user.addResponseBytes(-unreadBytes);

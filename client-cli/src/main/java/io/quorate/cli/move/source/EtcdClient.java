@@ -147,7 +147,10 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return SourceWatch.start(over, create.build());
     }
 
-    /** Makes the next call open a new connection: a proxy may have dropped this one in silence. */
+    /**
+     * Makes the next call open a new connection, because a proxy may have dropped the current
+     * connection without notice.
+     */
     void reconnect() {
         channel.enterIdle();
     }
@@ -164,7 +167,12 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         }
     }
 
-    /** The auth token. Concurrent calls share one sign-in, as etcd's password hashing is slow. */
+    /**
+     * Returns the cached auth token, and signs in first if there is no usable token. Concurrent
+     * calls share one sign-in, because etcd's password hashing is slow.
+     *
+     * @param refused a token that etcd has just rejected, and that must not be reused
+     */
     private synchronized String token(Optional<String> refused) {
         if (token.isEmpty() || token.equals(refused)) {
             var request = AuthenticateRequest.newBuilder().setName(user.orElseThrow().name());
