@@ -34,6 +34,7 @@ import java.util.Locale;
             RollingRestart.class,
             SnapshotLatency.class,
             CompactionLatency.class,
+            LongRun.class,
             Overwrites.class,
             PausedFollower.class,
             DueLeases.class,

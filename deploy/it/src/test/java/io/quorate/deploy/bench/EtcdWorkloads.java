@@ -99,7 +99,7 @@ final class EtcdWorkloads {
             }
             call(
                     KVGrpc.getTxnMethod(),
-                    update(object, values.apply(n)),
+                    update(object.key, object.revision, values.apply(n)),
                     done,
                     response -> {
                         if (!response.getSucceeded()) {
@@ -113,18 +113,19 @@ final class EtcdWorkloads {
         });
     }
 
-    private static Etcd.TxnRequest update(StoredObject object, ByteString value) {
+    /** Puts the key if it has this mod revision, and else gets it. */
+    static Etcd.TxnRequest update(String key, long revision, ByteString value) {
         return Etcd.TxnRequest.newBuilder()
                 .addCompare(
                         Etcd.Compare.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(object.key))
+                                .setKey(ByteString.copyFromUtf8(key))
                                 .setTarget(Etcd.Compare.CompareTarget.MOD)
-                                .setModRevision(object.revision))
+                                .setModRevision(revision))
                 .addSuccess(
                         Etcd.RequestOp.newBuilder()
-                                .setRequestPut(EtcdTarget.putRequest(object.key, value)))
+                                .setRequestPut(EtcdTarget.putRequest(key, value)))
                 .addFailure(
-                        Etcd.RequestOp.newBuilder().setRequestRange(EtcdTarget.range(object.key)))
+                        Etcd.RequestOp.newBuilder().setRequestRange(EtcdTarget.range(key)))
                 .build();
     }
 

@@ -31,8 +31,9 @@ import java.util.concurrent.atomic.AtomicInteger;
                 (apt-get install etcd-server).
 
                 'quorate' is the Java client. 'etcd' and 'etcd-api', which is Quorate, get a
-                client of etcd's API that gives each member a tenth of a second. A write of the
-                Java client that has reached a frozen leader waits for its timeout of 10 s.
+                client of etcd's API that gives each member a tenth of a second. With --freeze
+                the Java client writes exactly once, so that it may repeat a write. A plain write
+                that has reached a frozen leader waits for its whole timeout.
                 """)
 final class Failover extends Scenario {
 
@@ -86,7 +87,7 @@ final class Failover extends Scenario {
             measure(Store.ETCD_API, cluster, writer);
         }
         try (Cluster cluster = quorate();
-                Writer writer = new Quorate(cluster.addresses())) {
+                Writer writer = new Quorate(cluster.addresses(), freezes)) {
             measure(Store.QUORATE, cluster, writer);
         }
     }
@@ -149,17 +150,19 @@ final class Failover extends Scenario {
 
         private final List<String> endpoints;
         private final KvClient client;
+        private final KvClient writer;
 
-        Quorate(List<String> endpoints) {
+        Quorate(List<String> endpoints, boolean isExactlyOnce) {
             this.endpoints = endpoints;
             var options = RequestOptions.defaults().withTimeout(Duration.ofSeconds(10));
             this.client = KvClient.builder().endpoints(endpoints).options(options).build();
+            this.writer = isExactlyOnce ? client.exactlyOnce() : client;
         }
 
         @Override
         public boolean put(String key, String value) {
             try {
-                client.put(Bytes.utf8(key), Bytes.utf8(value));
+                writer.put(Bytes.utf8(key), Bytes.utf8(value));
                 return true;
             } catch (KvException failed) {
                 return false;

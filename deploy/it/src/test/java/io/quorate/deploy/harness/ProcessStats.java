@@ -69,15 +69,23 @@ public final class ProcessStats {
 
     /** Its resident memory, in bytes. */
     public static long residentBytes(long pid) {
+        return status(pid, "VmRSS") << 10;
+    }
+
+    /** How many threads it has, with those of native libraries. */
+    public static long threads(long pid) {
+        return status(pid, "Threads");
+    }
+
+    private static long status(long pid, String field) {
         var path = Path.of("/proc", Long.toString(pid), "status");
         try {
             for (String line : Files.readAllLines(path)) {
-                if (line.startsWith("VmRSS:"))
-                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+                if (line.startsWith(field + ":")) return Long.parseLong(line.replaceAll("\\D", ""));
             }
         } catch (IOException gone) {
             throw new UncheckedIOException(gone);
         }
-        throw new AssertionError("no VmRSS in " + path);
+        throw new AssertionError("no " + field + " in " + path);
     }
 }
