@@ -9,6 +9,7 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Zones;
 import io.quorate.replica.placement.NodeReports;
+import io.quorate.replica.placement.PlacementMessage;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,13 +50,19 @@ public record ReplicaLocator(
      */
     Optional<Member> forwardingTarget(GroupId group, ReplicaSet replicas, boolean isRead) {
         return reports.nodesByPreference(group, replicas).stream()
-                .sorted(Comparator.comparing(node -> isRead && !isUpInThisSite(node)))
+                .sorted(Comparator.comparing(node -> isRead && !servesThisSite(node)))
                 .flatMap(node -> connected.apply(node).stream())
                 .findFirst();
     }
 
-    private boolean isUpInThisSite(NodeId node) {
-        return reports.isUp(node) && !isInOtherSite.test(node);
+    /**
+     * Whether a node in this site can serve reads. A node that reports that it knows no leader of
+     * group 1 is likely cut off from the other site, and so from its own group's leader too.
+     */
+    private boolean servesThisSite(NodeId node) {
+        return reports.isUp(node)
+                && !isInOtherSite.test(node)
+                && reports.of(node).map(PlacementMessage.Report::knowsFirstLeader).orElse(true);
     }
 
     /**

@@ -51,8 +51,8 @@ import java.util.function.Supplier;
  *
  * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
  * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
- * client. {@link MethodSpecs} says which methods need the leader: writes, and the few reads of
- * what only the leader knows, such as the time that a lease has left.
+ * client. {@link MethodSpecs} says which methods need the leader: writes, and the few reads of what
+ * only the leader knows, such as the time that a lease has left.
  *
  * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
  * routed in the two steps above. If etcd would serve a transaction without a leader, for example
@@ -67,25 +67,6 @@ import java.util.function.Supplier;
  * <p>Runs on the event loop.
  */
 public final class Router {
-
-    /**
-     * What a node needs from a keyspace's consensus group to translate an etcd call into calls of
-     * Quorate's API. {@code EtcdMethods} lists the need of each etcd method.
-     */
-    public enum EtcdNeed {
-        /** The call does not use the keyspace's group. Examples: listing members, signing in. */
-        NOTHING,
-        /**
-         * The call needs a replica's current revision and MVCC history. Examples: the key, watch
-         * and lease methods.
-         */
-        REPLICA,
-        /**
-         * The call needs to reach the group's leader, but needs no local replica. Examples: waiting
-         * for a lock, or campaigning in etcd's election API.
-         */
-        LEADER
-    }
 
     /** Where a call of etcd's API is translated into calls of Quorate's API. */
     public enum EtcdRoute {
@@ -269,7 +250,8 @@ public final class Router {
         Member node =
                 replicas.forwardingTarget(group, placed, isRead)
                         .orElseThrow(() -> errors.unreachable(placed.nodes()));
-        return new CallRoute.Replica<>(group, node, placed, isRead);
+        boolean isRepeatable = isRead || spec.is(Trait.REPEATABLE);
+        return new CallRoute.Replica<>(group, node, placed, isRead, isRepeatable);
     }
 
     /**
@@ -340,10 +322,13 @@ public final class Router {
 
     /**
      * Decides which node translates and runs an etcd call. If this node has a replica of the
-     * keyspace, it runs every call itself. Otherwise the route depends on {@code need}. Throws a
-     * gRPC error if the keyspace cannot serve the call.
+     * keyspace, it runs every call itself. Throws a gRPC error if the keyspace cannot serve the
+     * call.
+     *
+     * @param needsReplica true for the methods of keys, watches, leases, locks and elections, and
+     *     for those that inspect a replica. False for the others, such as signing in
      */
-    public EtcdRoute routeEtcd(SelectedKeyspace keyspace, EtcdNeed need) {
+    public EtcdRoute routeEtcd(SelectedKeyspace keyspace, boolean needsReplica) {
         GroupId id = keyspace.group();
         if (id.isFirst()) return EtcdRoute.LOCAL;
         if (keyspace.isQuorum())
@@ -358,20 +343,7 @@ public final class Router {
         requireNotLost(id);
         if (groups.containsKey(id) && groups.get(id).takesCalls()) return EtcdRoute.LOCAL;
         if (directory.get().replicasOf(id).isEmpty()) return EtcdRoute.LOCAL_LATER;
-        return switch (need) {
-            case NOTHING -> EtcdRoute.LOCAL_WITHOUT_REPLICA;
-            case REPLICA -> EtcdRoute.REPLICA;
-            // If this node knows the group's leader, the call waits here for its lock or election,
-            // so that the wait survives when a replica stops. Otherwise forward the call to a
-            // replica, which might still be able to reach a leader.
-            case LEADER ->
-                    hasLeaderElsewhere(id) ? EtcdRoute.LOCAL_WITHOUT_REPLICA : EtcdRoute.REPLICA;
-        };
-    }
-
-    /** The id of this node. */
-    public NodeId self() {
-        return self;
+        return needsReplica ? EtcdRoute.REPLICA : EtcdRoute.LOCAL_WITHOUT_REPLICA;
     }
 
     /**

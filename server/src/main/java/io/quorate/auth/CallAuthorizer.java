@@ -131,9 +131,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Reads the call's credential, and then runs {@code then}, or passes an error to
-     * {@code refused}. This can involve a wait, to verify a token or to fetch the latest users from
-     * the leader.
+     * Reads the call's credential, and then runs {@code then}, or passes an error to {@code
+     * refused}. This can involve a wait, to verify a token or to fetch the latest users from the
+     * leader.
      */
     public void authenticate(
             Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {

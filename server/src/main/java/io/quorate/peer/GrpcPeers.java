@@ -72,7 +72,7 @@ public final class GrpcPeers implements Outbox {
     private final SortedMap<GroupId, Members> otherGroups = new TreeMap<>();
     private final AddressChanges moves;
     private final ReplicaMailbox mailbox;
-    private volatile Members members = Members.NONE;
+    private Members members = Members.NONE;
     private Predicate<NodeId> isFenced = _ -> false;
     private boolean isOpen;
     private Optional<RemovalGuard> removal = Optional.empty();
@@ -310,11 +310,6 @@ public final class GrpcPeers implements Outbox {
             if (NodeId.isValid(name) && !name.equals(self.node().name()))
                 onHello(new NodeId(name), address);
         });
-    }
-
-    /** Whether this node's log says that a node was removed. Any thread may call this. */
-    public boolean isRemoved(NodeId node) {
-        return members.isRemoved(node);
     }
 
     /** Whether this node was removed from the cluster, as its log says or a member has said. */

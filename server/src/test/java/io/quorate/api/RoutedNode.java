@@ -237,6 +237,13 @@ final class RoutedNode implements AutoCloseable {
                         new TreeMap<>(Map.of(new GroupId(group), replica))));
     }
 
+    /** Lets a member report that it knows no leader, as when it is cut off from the others. */
+    void cutOff(String member) {
+        reports.add(
+                new NodeId(member),
+                new PlacementMessage.Report(DiskUsage.UNKNOWN, false, new TreeMap<>()));
+    }
+
     /** Freezes a group's leader. Once a call waits there, n2 learns of its death and successor. */
     void freezeLeader(int group, String leader, String successor) {
         elect(group, leader);
@@ -249,11 +256,11 @@ final class RoutedNode implements AutoCloseable {
     }
 
     /** Where n2 runs a call of etcd's API for a keyspace with a group of its own. */
-    Router.EtcdRoute routeEtcd(String keyspace, Router.EtcdNeed need) {
+    Router.EtcdRoute routeEtcd(String keyspace, boolean needsReplica) {
         var location = directory.named(keyspace).orElseThrow();
         var selected =
                 new SelectedKeyspace(location.keyspace().id(), keyspace, location.group(), false);
-        return dispatcher.router().routeEtcd(selected, need);
+        return dispatcher.router().routeEtcd(selected, needsReplica);
     }
 
     void stop() {

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.quorate.api.Router.EtcdNeed;
 import io.quorate.api.Router.EtcdRoute;
 import io.quorate.auth.AccessControl.Port;
 import io.quorate.core.Bytes;
@@ -210,16 +209,13 @@ final class RouterTest {
     @Test
     void aCallOfEtcdsApiRunsWhereItFindsWhatItNeeds() {
         node.add("far", placedOn("n3", "n4"));
-        assertEquals(EtcdRoute.LOCAL_WITHOUT_REPLICA, node.routeEtcd("far", EtcdNeed.NOTHING));
-        assertEquals(EtcdRoute.REPLICA, node.routeEtcd("far", EtcdNeed.LEADER));
-        node.elect(2, "n4");
-        assertEquals(EtcdRoute.LOCAL_WITHOUT_REPLICA, node.routeEtcd("far", EtcdNeed.LEADER));
-        assertEquals(EtcdRoute.REPLICA, node.routeEtcd("far", EtcdNeed.REPLICA));
+        assertEquals(EtcdRoute.LOCAL_WITHOUT_REPLICA, node.routeEtcd("far", false));
+        assertEquals(EtcdRoute.REPLICA, node.routeEtcd("far", true));
         node.host(2, true);
-        assertEquals(EtcdRoute.LOCAL, node.routeEtcd("far", EtcdNeed.REPLICA));
+        assertEquals(EtcdRoute.LOCAL, node.routeEtcd("far", true));
 
         node.add("new", ON_ALL);
-        assertEquals(EtcdRoute.LOCAL_LATER, node.routeEtcd("new", EtcdNeed.REPLICA));
+        assertEquals(EtcdRoute.LOCAL_LATER, node.routeEtcd("new", true));
     }
 
     @Test
@@ -233,6 +229,15 @@ final class RouterTest {
         RedirectHeader.addTo(headers);
         assertEquals("n3 group 2", get("far"));
         assertEquals("NOT_LEADER n4", put("far"));
+    }
+
+    @Test
+    void aReadLeavesItsSiteIfTheReplicaThereIsCutOff() throws InterruptedException {
+        node.add("far", placedOn("n3", "n4"));
+        node.elect(2, "n4");
+        node.inOtherSite.add("n4");
+        node.cutOff("n3");
+        assertEquals("n4 group 2", get("far"));
     }
 
     @Test

@@ -21,8 +21,8 @@ import java.util.concurrent.FutureTask;
 
 /**
  * The result of {@code kvd check-backup}, which restores a backup into a temporary directory. kvctl
- * leaves this check to kvd, because only kvd can read the store's files. The server's
- * {@code BackupChecker} documents the format of kvd's report.
+ * leaves this check to kvd, because only kvd can read the store's files. The server's {@code
+ * BackupChecker} documents the format of kvd's report.
  *
  * @param revision the backup's revision in the consensus group that stores the default keyspace
  * @param members the members of the cluster that was backed up; empty unless the backup has every

@@ -130,9 +130,9 @@ public final class ClosedLoop {
         private boolean endedWithin;
 
         /**
-         * Issues the next request. A request can complete synchronously, inside
-         * {@code target.issue}. This method then loops to issue the following request, because
-         * issuing it from the completion callback would recurse and could overflow the stack.
+         * Issues the next request. A request can complete synchronously, inside {@code
+         * target.issue}. This method then loops to issue the following request, because issuing it
+         * from the completion callback would recurse and could overflow the stack.
          */
         private void issue() {
             issuing = true;

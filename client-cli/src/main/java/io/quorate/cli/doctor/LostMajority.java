@@ -232,8 +232,8 @@ final class LostMajority {
 
     /**
      * The way in which {@code site} can continue the cluster: a recovery from the lost majority, or
-     * a promotion from standby to primary. Only the site's running members that match
-     * {@code takesPart} are kept. Empty if neither way is possible.
+     * a promotion from standby to primary. Only the site's running members that match {@code
+     * takesPart} are kept. Empty if neither way is possible.
      */
     private Optional<Survivors> inSite(String site, Predicate<Node> takesPart) {
         List<Node> members = cluster.membersOf(site);

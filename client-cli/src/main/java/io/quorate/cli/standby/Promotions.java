@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 final class Promotions {
 
     /**
-     * How long a standby promotion or disaster recovery is allowed to take, in addition to
-     * {@code --timeout}.
+     * How long a standby promotion or disaster recovery is allowed to take, in addition to {@code
+     * --timeout}.
      */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -62,9 +62,9 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Polls this node and its peers, and passes the resulting survey to {@code then}. Skips
-     * {@code then} if the client has canceled the call. If {@code then} throws a gRPC error, the
-     * call fails with that error. This method itself throws a gRPC error if too many surveys are in
+     * Polls this node and its peers, and passes the resulting survey to {@code then}. Skips {@code
+     * then} if the client has canceled the call. If {@code then} throws a gRPC error, the call
+     * fails with that error. This method itself throws a gRPC error if too many surveys are in
      * progress.
      */
     void survey(StreamObserver<?> call, Consumer<ClusterSurvey> then) {
@@ -107,8 +107,8 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Asks each of {@code nodes} for the status of its groups, and passes the responses to
-     * {@code then}. Ignores a response if its sender is not the node expected at that address.
+     * Asks each of {@code nodes} for the status of its groups, and passes the responses to {@code
+     * then}. Ignores a response if its sender is not the node expected at that address.
      */
     private void round(Set<NodeId> nodes, Consumer<Map<NodeId, ListGroupsResponse>> then) {
         Map<NodeId, ListGroupsResponse> responses = new ConcurrentHashMap<>();

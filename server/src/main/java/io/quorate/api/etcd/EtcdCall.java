@@ -98,8 +98,7 @@ final class EtcdCall {
 
     /** Builds an etcd response header that has the revision of the given Quorate header. */
     Etcd.ResponseHeader header(ResponseHeader own) {
-        Etcd.ResponseHeader header = node.header(own.getRevision());
-        return node.isLocal() ? header : header.toBuilder().setRaftTerm(own.getTerm()).build();
+        return node.header(own.getRevision());
     }
 
     Etcd.HeaderResponse acknowledge() {

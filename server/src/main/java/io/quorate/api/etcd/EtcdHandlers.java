@@ -72,8 +72,8 @@ final class EtcdHandlers {
     }
 
     /**
-     * Fails all calls that wait for a lock, because this member is stopping. See
-     * {@link EtcdLocks#stop}.
+     * Fails all calls that wait for a lock, because this member is stopping. See {@link
+     * EtcdLocks#stop}.
      */
     CompletableFuture<Void> endLockWaits() {
         return locks.stop();

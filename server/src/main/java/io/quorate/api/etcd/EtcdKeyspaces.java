@@ -105,7 +105,10 @@ final class EtcdKeyspaces {
     private EtcdNode locate(
             SelectedKeyspace keyspace, MethodDescriptor<?, ?> method, boolean needsLeader) {
         EtcdRoute route =
-                ofDefault.dispatcher().router().routeEtcd(keyspace, EtcdMethods.need(method));
+                ofDefault
+                        .dispatcher()
+                        .router()
+                        .routeEtcd(keyspace, EtcdMethods.isForwardable(method));
         return switch (route) {
             case LOCAL -> {
                 EtcdGroup group = groups.get(keyspace.group());

@@ -1,7 +1,6 @@
 package io.quorate.api.etcd;
 
 import io.grpc.Status;
-import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.UnlockRequest;
@@ -36,14 +35,14 @@ final class EtcdLockWaiter {
     private static final long WAIT_MILLIS = 3_000;
 
     /**
-     * Sends one lock or campaign request to the group. The caller passes a partly filled request as
-     * {@code step}, and the implementation adds the lock's name and the lease. The request either
-     * joins the lock's queue, or waits for an existing entry to become first.
+     * Sends one lock or campaign request to the group. If {@code createRevision} is 0, the request
+     * joins the lock's queue. Otherwise it waits until the entry with that create revision is
+     * first.
      *
      * <p>If the group's leader runs Quorate 0.4.0, the mod revisions in the response are 0.
      */
     interface Attempt {
-        CompletableFuture<LockResponse> make(EtcdCall caller, LockRequest step);
+        CompletableFuture<LockResponse> make(EtcdCall caller, long createRevision, long waitMillis);
     }
 
     /** Completes when the caller holds the lock. */
@@ -96,9 +95,8 @@ final class EtcdLockWaiter {
      * again.
      */
     private void join() {
-        var step = LockRequest.newBuilder().setTakesOver(true).setWaitMs(1).build();
         CompletableFuture<LockResponse> joined =
-                attempt.make(call.uncancelable(), step).thenApply(this::noteWrite);
+                attempt.make(call.uncancelable(), 0, 1).thenApply(this::noteWrite);
         joining = joined;
         await(joined);
     }
@@ -122,7 +120,7 @@ final class EtcdLockWaiter {
     private void proceed(LockResponse place) {
         long created = place.getFence().getCreateRevision();
         if (!place.getHeld()) {
-            await(attempt.make(call, waitingWith(created)));
+            await(attempt.make(call, created, WAIT_MILLIS));
         } else if (place.getHeldModRevision() == written || created == seenFirst) {
             // Wait until this member has applied the response's revision. Report success even if
             // that wait fails, because the caller already holds the lock.
@@ -132,15 +130,6 @@ final class EtcdLockWaiter {
             seenFirst = created;
             join();
         }
-    }
-
-    private LockRequest waitingWith(long created) {
-        var step = LockRequest.newBuilder().setCreateRevision(created).setWaitMs(WAIT_MILLIS);
-        if (written != 0) {
-            String self = call.node().dispatcher().router().self().name();
-            step.getWaitingMemberBuilder().setId(self).setModRevision(written);
-        }
-        return step.build();
     }
 
     private void leave() {

@@ -26,6 +26,7 @@ import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.ProclaimRequest;
@@ -73,10 +74,11 @@ final class EtcdLocks {
     }
 
     private static Attempt locking(ByteString name, long lease) {
-        return (caller, step) ->
+        var lock = LockRequest.newBuilder().setName(name).setLease(lease).setTakesOver(true);
+        return (caller, created, millis) ->
                 caller.ask(
                         LocksGrpc.getLockMethod(),
-                        step.toBuilder().setName(name).setLease(lease).build());
+                        lock.setCreateRevision(created).setWaitMs(millis).build());
     }
 
     CompletableFuture<EtcdElection.CampaignResponse> campaign(
@@ -89,20 +91,17 @@ final class EtcdLocks {
     }
 
     private static Attempt campaigning(EtcdElection.CampaignRequest request, long lease) {
-        return (caller, step) -> {
-            CampaignRequest campaign =
-                    CampaignRequest.newBuilder()
-                            .setName(request.getName())
-                            .setValue(request.getValue())
-                            .setLease(lease)
-                            .setTakesOver(step.getTakesOver())
-                            .setCreateRevision(step.getCreateRevision())
-                            .setWaitMs(step.getWaitMs())
-                            .setWaitingMember(step.getWaitingMember())
-                            .build();
-            return caller.ask(ElectionsGrpc.getCampaignMethod(), campaign)
-                    .thenApply(EtcdLocks::asLock);
-        };
+        var campaign =
+                CampaignRequest.newBuilder()
+                        .setName(request.getName())
+                        .setValue(request.getValue())
+                        .setLease(lease)
+                        .setTakesOver(true);
+        return (caller, created, millis) ->
+                caller.ask(
+                                ElectionsGrpc.getCampaignMethod(),
+                                campaign.setCreateRevision(created).setWaitMs(millis).build())
+                        .thenApply(EtcdLocks::asLock);
     }
 
     private static LockResponse asLock(CampaignResponse place) {

@@ -4,8 +4,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.quorate.api.MethodSpec;
 import io.quorate.api.MethodSpecs;
-import io.quorate.api.Router;
-import io.quorate.api.Router.EtcdNeed;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.ElectionGrpc;
@@ -93,17 +91,6 @@ public final class EtcdMethods {
     }
 
     /**
-     * Whether a call of this method needs the group's leader, any replica, or neither. {@link
-     * Router#routeEtcd} uses the answer to route the call.
-     */
-    static EtcdNeed need(MethodDescriptor<?, ?> method) {
-        if (!isForwardable(method)) return EtcdNeed.NOTHING;
-        return OF_LOCK_QUEUE.contains(method.getBareMethodName())
-                ? EtcdNeed.LEADER
-                : EtcdNeed.REPLICA;
-    }
-
-    /**
      * Whether a client may call this method before it signs in. Such a method cannot depend on a
      * keyspace, because a call's default keyspace depends on the user, who is still unknown.
      */
@@ -168,8 +155,11 @@ public final class EtcdMethods {
         // A streaming method (watches, lease renewals) counts as read-only, because clients resume
         // a broken stream by themselves.
         boolean isRead = isReadOnly(method) || !method.getType().serverSendsOneMessage();
-        return isRead
-                ? MethodSpec.ofEtcd(method).with(MethodSpec.Trait.READ_ONLY)
-                : MethodSpec.ofEtcd(method);
+        MethodSpec<?> spec = MethodSpec.ofEtcd(method);
+        if (isRead) return spec.with(MethodSpec.Trait.READ_ONLY);
+        // A repeated Lock or Campaign takes over the queue entry of its lease.
+        return OF_LOCK_QUEUE.contains(method.getBareMethodName())
+                ? spec.with(MethodSpec.Trait.REPEATABLE)
+                : spec;
     }
 }

@@ -52,11 +52,10 @@ record ReplicaWaits(EtcdCall call) {
      * does not undo the write.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // Do not wait if this node has no replica, or its replica has stopped serving. The client's
-        // next calls are then forwarded to another member. Of those calls, only a serializable
-        // (possibly stale) read could miss the write.
-        if (node().revision() >= revision || !node().isLocal() || !node().group().serves())
-            return completedFuture(true);
+        // Do not wait if this node's replica has stopped serving. The client's next calls are then
+        // forwarded to another member. Of those calls, only a serializable (possibly stale) read
+        // could miss the write.
+        if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
                 ReadCallback.of(
@@ -73,11 +72,10 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Completes when this member is ready to serve a call that reads or writes keys. A member that
-     * has just started must first let its replica catch up. A member without a replica does not
-     * wait, because it forwards the call to another member.
+     * has just started must first let its replica catch up.
      */
     CompletableFuture<Void> isAdmitted() {
-        if (!node().isLocal() || isAdmittedNow()) return completedFuture(null);
+        if (isAdmittedNow()) return completedFuture(null);
         return node().availability().admit().thenCompose(_ -> hasRevision());
     }
 

@@ -13,6 +13,9 @@ import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.etcd.EtcdElection;
+import io.quorate.etcd.EtcdLock;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.DumpKeysRequest;
@@ -68,6 +71,14 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private final Q request;
     private final Predicate<A> goesOn;
     private final BooleanSupplier isNextLocal;
+
+    /**
+     * Whether this request joins or leaves a lock's queue while a member may run release 0.4.0.
+     * Such a member breaks the rules of {@link EtcdLockWaiter}. So if this request were repeated,
+     * one call could remove the key with which another call of the same lease holds the lock.
+     */
+    private final boolean mayMeetOldLockCall;
+
     private long startNanos = System.nanoTime();
     private Optional<A> last = Optional.empty();
 
@@ -81,6 +92,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     /** Whether the last failure is transient, and the request is safe to send again. */
     private boolean mayRepeat;
 
+    /** Whether this is a forwarded Lock or Campaign that a lost or stopping replica has ended. */
+    private boolean wasWaitInterrupted;
+
     RetriedRequest(
             EtcdCall call,
             MethodDescriptor<Q, A> method,
@@ -92,6 +106,10 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         this.request = request;
         this.goesOn = goesOn;
         this.isNextLocal = isNextLocal;
+        this.mayMeetOldLockCall =
+                (isForwardedLock() || isConditionalUnlock())
+                        && call.node().first().state.clusterVersion()
+                                < ClusterVersion.WITH_LOCK_TAKEOVER;
     }
 
     CompletableFuture<A> send() {
@@ -128,6 +146,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     private boolean retries() {
+        if (isConditionalUnlock() && mayMeetOldLockCall) return false;
         if (!mayRepeat || !call.mayRetry(isQueuedForLock() ? System.nanoTime() : startNanos))
             return false;
         call.meter().holdAtLeast(RequestCost.bytesOf(request));
@@ -162,6 +181,10 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         mayRepeat =
                 last.isEmpty()
                         && (isTransient(GrpcErrors.detailOf(failure))
+                                || EtcdAvailability.isTurnedAway(failure.getStatus()));
+        wasWaitInterrupted |=
+                isForwardedLock()
+                        && (GrpcErrors.detailOf(failure).getOutcome() == OperationOutcome.UNKNOWN
                                 || EtcdAvailability.isTurnedAway(failure.getStatus()));
         if (!mayRepeat || !call.node().group().isExcluded()) return failure;
         // This member was removed, or has lost its disk. Instead of retrying, return the error that
@@ -224,12 +247,19 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
      */
     private boolean isQueuedForLock() {
         return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
+                || wasWaitInterrupted
                 || isConditionalUnlock()
                 || (request instanceof CampaignRequest campaign
                         && campaign.getCreateRevision() != 0);
     }
 
+    private boolean isForwardedLock() {
+        return request instanceof EtcdLock.LockRequest
+                || request instanceof EtcdElection.CampaignRequest;
+    }
+
     private boolean isIdempotent() {
+        if (isForwardedLock() && mayMeetOldLockCall) return false;
         return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE) || isConditionalUnlock();
     }
 

@@ -26,9 +26,11 @@ public sealed interface CallRoute<Q, A> {
     /**
      * Only other nodes have replicas of the call's group, so the call goes to one of those nodes.
      *
-     * @param isRead whether the call changes nothing, so that it may be repeated after any failure
+     * @param isRead whether the call changes nothing
+     * @param isRepeatable whether the call may be repeated after any failure, as every read may
      */
-    record Replica<Q, A>(GroupId group, Member node, ReplicaSet replicas, boolean isRead)
+    record Replica<Q, A>(
+            GroupId group, Member node, ReplicaSet replicas, boolean isRead, boolean isRepeatable)
             implements CallRoute<Q, A> {}
 
     /**

@@ -49,7 +49,7 @@ public final class Forwarder {
     private static final Set<Metadata.Key<?>> FOR_REPLICAS =
             Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);
 
-    /** How often to check whether a forwarded read is waiting for a node that is down. */
+    /** How often to check whether a repeatable call is waiting for a node that is down. */
     private static final long ROUTE_CHECK_MILLIS = 250;
 
     private final ForwardingChannels channels;
@@ -61,10 +61,11 @@ public final class Forwarder {
     private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
 
     /**
-     * The open reads and read-only streams that this node forwarded because it has no replica of
-     * their group.
+     * The open calls that may be repeated, such as reads, watches and waits for a lock, which this
+     * node forwarded because it has no replica of their group.
      */
-    private final Map<ForwardedCall<?, ?>, CallRoute.Replica<?, ?>> reads = new LinkedHashMap<>();
+    private final Map<ForwardedCall<?, ?>, CallRoute.Replica<?, ?>> repeatable =
+            new LinkedHashMap<>();
 
     private boolean isCheckingRoutes;
     private boolean isStopping;
@@ -146,21 +147,21 @@ public final class Forwarder {
 
     private <Q, A> ForwardedCall<Q, A> track(ForwardedCall<Q, A> call, CallRoute<Q, A> route) {
         if (!call.isUnary()) streams.put(call, route);
-        if (route instanceof CallRoute.Replica<Q, A> replica && replica.isRead()) {
-            reads.put(call, replica);
+        if (route instanceof CallRoute.Replica<Q, A> replica && replica.isRepeatable()) {
+            repeatable.put(call, replica);
             scheduleRouteCheck();
         } else if (call.isUnary()) {
             return call;
         }
         call.onEnd(() -> {
             streams.remove(call);
-            reads.remove(call);
+            repeatable.remove(call);
         });
         return call;
     }
 
     private void scheduleRouteCheck() {
-        if (isCheckingRoutes || reads.isEmpty()) return;
+        if (isCheckingRoutes || repeatable.isEmpty()) return;
         isCheckingRoutes = true;
         var _ =
                 channels.loop.schedule(
@@ -168,19 +169,19 @@ public final class Forwarder {
     }
 
     /**
-     * Abandons the reads that were forwarded to a frozen or vanished node, so that they can be
-     * retried at the group's new leader. Otherwise these reads would hang for 20 seconds, until the
-     * connection's pings time out. Writes are not abandoned: a write cannot safely be retried, and
-     * the node might still answer.
+     * Abandons the repeatable calls that were forwarded to a frozen or vanished node, so that they
+     * can be retried at the group's new leader. Otherwise these calls would hang for 20 seconds,
+     * until the connection's pings time out. Other writes are not abandoned: they cannot safely be
+     * retried, and the node might still answer.
      */
     private void checkRoutes() {
         isCheckingRoutes = false;
         List<ForwardedCall<?, ?>> stale = new ArrayList<>();
-        reads.forEach((call, route) -> {
+        repeatable.forEach((call, route) -> {
             if (isStale.test(route)) stale.add(call);
         });
         for (ForwardedCall<?, ?> call : stale) {
-            reads.remove(call);
+            repeatable.remove(call);
             call.abandon();
         }
         scheduleRouteCheck();

@@ -87,9 +87,7 @@ final class GroupServices {
                         node.access().sync(),
                         local.txns());
         var leases = new LeasesService(context, group.state());
-        var locks =
-                new LocksService(
-                        context, group.watches(), System::nanoTime, node.links()::isRemoved);
+        var locks = new LocksService(context, group.watches(), System::nanoTime);
         var watches =
                 new WatchService(
                         context, group.watches(), context.reads().responseBudget(), events);

@@ -160,9 +160,9 @@ final class PortServices {
     }
 
     /**
-     * Creates the limiter for unauthenticated callers of etcd's API and of
-     * {@code MultiplexService}, which carries many streams of batched operations over one gRPC
-     * stream. Both services need the limiter because they read a request before its caller is
+     * Creates the limiter for unauthenticated callers of etcd's API and of {@code
+     * MultiplexService}, which carries many streams of batched operations over one gRPC stream.
+     * Both services need the limiter because they read a request before its caller is
      * authenticated.
      */
     private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {

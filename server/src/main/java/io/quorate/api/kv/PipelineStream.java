@@ -208,9 +208,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /**
      * Called when the next operation's keyspace has been looked up. During the lookup, a
-     * placeholder stood at the head of the queue. This method replaces the placeholder with
-     * {@code next}, which is either the operation or a step that reports why the operation was
-     * refused.
+     * placeholder stood at the head of the queue. This method replaces the placeholder with {@code
+     * next}, which is either the operation or a step that reports why the operation was refused.
      */
     void resolved(PipelineStep next) {
         if (isClosed || end.isPresent()) return;

@@ -10,23 +10,18 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.WatchSelector;
-import io.quorate.replica.api.Failure;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
-import io.quorate.v1.Fence;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.ResponseHeader;
-import io.quorate.v1.WaitingMember;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -38,10 +33,6 @@ import java.util.function.Function;
  * client leaves the queue. If the client cancels the call, the entry stays until its lease ends,
  * and the client may call again. A waiting call costs one watch, so the limit on watches is also
  * the limit on waiting calls.
- *
- * <p>A member that serves etcd's lock API makes this call on behalf of its etcd client. If the call
- * fails, that member normally deletes the client's entry. A member that was removed from the
- * cluster can no longer do so, and this class then deletes the entry instead.
  *
  * <p>Runs on the event loop, except for the reads of the queue.
  */
@@ -59,16 +50,9 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private final long lease;
     private final Optional<Bytes> value;
     private final LockCommands.Existing existing;
-    private final WaitingMember waitingMember;
     private final boolean hasTimeout;
     private final long deadlineNanos;
     private LockQueue queue;
-
-    /**
-     * Whether the request's keyspace has been looked up. Until then, {@link #queue} refers to the
-     * default keyspace.
-     */
-    private boolean hasBegun;
 
     /** The create revision of this call's queue entry; 0 until the entry exists. */
     private long createRevision;
@@ -109,37 +93,10 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                         ? LockCommands.Existing.REWRITTEN
                         : LockCommands.Existing.KEPT;
         this.createRevision = request.getCreateRevision();
-        this.waitingMember = request.getWaitingMember();
         this.hasTimeout = request.getWaitMs() != 0;
         long waitMs = hasTimeout ? request.getWaitMs() : WAIT_MS_MAX;
         this.deadlineNanos = service.clock().getAsLong() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-        call.setOnCancelHandler(this::canceled);
-    }
-
-    private void canceled() {
-        watch.ifPresent(OneShotWatch::cancel);
-        if (hasBegun && isForRemovedMember()) leave();
-    }
-
-    private boolean isForRemovedMember() {
-        String id = waitingMember.getId();
-        return !id.isEmpty() && service.isRemoved().test(new NodeId(id));
-    }
-
-    /**
-     * Removes this call's queue entry, and then fails the call. The entry stays if another call
-     * with the same lease has taken it over by rewriting it.
-     */
-    private void leave() {
-        Command command =
-                LockCommands.dequeue(queue.keyspace(), fence(), waitingMember.getModRevision());
-        // This call was made by a member that has since been removed, on behalf of an etcd client.
-        // That member translates this error into an etcd error that makes the client try another
-        // member.
-        StatusRuntimeException failure = service.group().failures().of(new Failure.NotConfirmed());
-        StreamObserver<Outcome> left =
-                Observers.of(_ -> Responses.fail(call, failure), enqueuedCall::onError);
-        service.group().writes().command(permit, command, left, (outcome, _) -> outcome);
+        call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
     }
 
     private static void check(LockRequest request) {
@@ -148,14 +105,6 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
             throw GrpcErrors.invalid("create_revision is over 2^63");
         if (request.getWaitMs() < 0 || request.getWaitMs() > WAIT_MS_MAX)
             throw GrpcErrors.invalid("wait_ms is at most " + WAIT_MS_MAX);
-        WaitingMember member = request.getWaitingMember();
-        boolean isComplete =
-                NodeId.isValid(member.getId())
-                        && member.getModRevision() > 0
-                        && request.getCreateRevision() != 0;
-        if (!isComplete && !member.equals(WaitingMember.getDefaultInstance()))
-            throw GrpcErrors.invalid(
-                    "waiting_member needs a member's id, a mod_revision and a create_revision");
     }
 
     /** Joins the queue, unless the request names an existing entry, and starts to wait. */
@@ -165,7 +114,6 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     private void begin(int keyspace) {
         queue = queue.in(keyspace);
-        hasBegun = true;
         if (createRevision != 0) checkRank();
         else enqueue();
     }
@@ -274,22 +222,15 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     /** Starts a response that describes this call's queue entry, with {@code held} still false. */
     private LockResponse.Builder response(ResponseHeader seen) {
-        return LockResponse.newBuilder()
-                .setHeader(seen)
-                .setModRevision(modRevision)
-                .setFence(fence());
-    }
-
-    private Fence fence() {
-        return Fence.newBuilder()
+        var response = LockResponse.newBuilder().setHeader(seen).setModRevision(modRevision);
+        response.getFenceBuilder()
                 .setKeyspace(keyspaceName)
                 .setKey(Payloads.toWire(queue.key(lease)))
-                .setCreateRevision(createRevision)
-                .build();
+                .setCreateRevision(createRevision);
+        return response;
     }
 
     private void respond(LockResponse.Builder response) {
-        if (isForRemovedMember()) leave();
-        else Responses.send(call, toResponse.apply(response.build()));
+        Responses.send(call, toResponse.apply(response.build()));
     }
 }

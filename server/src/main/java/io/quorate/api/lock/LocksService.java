@@ -8,7 +8,6 @@ import io.quorate.auth.ReadGuard;
 import io.quorate.call.Requests;
 import io.quorate.call.WireKeys;
 import io.quorate.core.Bytes;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Outcome;
@@ -39,18 +38,13 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
  * Serves distributed locks, which clients get in the order of their requests, and leader elections,
- * which are locks whose holders publish a value.
- *
- * @param clock gives monotonic nanoseconds
- * @param isRemoved whether a node was removed from the cluster; any thread may call it
+ * which are locks whose holders publish a value. {@code clock} gives monotonic nanoseconds.
  */
-public record LocksService(
-        GroupContext group, WatchHub hub, LongSupplier clock, Predicate<NodeId> isRemoved)
+public record LocksService(GroupContext group, WatchHub hub, LongSupplier clock)
         implements LocksGrpc.AsyncService, ElectionsGrpc.AsyncService {
 
     /** Runs a task on the event loop. Any thread may call this. */
@@ -108,7 +102,6 @@ public record LocksService(
                         .setCreateRevision(request.getCreateRevision())
                         .setWaitMs(request.getWaitMs())
                         .setTakesOver(request.getTakesOver())
-                        .setWaitingMember(request.getWaitingMember())
                         .build();
         Optional<Bytes> value = Optional.of(Requests.bytes(request.getValue()));
         new LockWaiter<>(this, lock, value, responses, LocksService::campaigned).begin();

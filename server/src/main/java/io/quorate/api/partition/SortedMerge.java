@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Serves a range read across partitions when the requested order is not ascending by key. Reads the
  * partitions one at a time, and keeps only the keys that sort first, up to the request's limit. The
- * kept keys are subject to the same size limit as any sorted range,
- * {@link Limits#SORTED_BYTES_MAX}.
+ * kept keys are subject to the same size limit as any sorted range, {@link
+ * Limits#SORTED_BYTES_MAX}.
  */
 final class SortedMerge {
 

@@ -25,7 +25,8 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
-import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.GroupId;
@@ -178,14 +179,9 @@ final class EtcdCallTest {
     }
 
     private void takeLock(LockRequest request, StreamObserver<LockResponse> to) {
-        if (request.getCreateRevision() == 0) {
-            assertTrue(request.getTakesOver());
-            joining.add(to);
-        } else {
-            assertTrue(NodeId.isValid(request.getWaitingMember().getId()));
-            assertTrue(request.getWaitingMember().getModRevision() >= request.getCreateRevision());
-            waiting.add(to);
-        }
+        assertTrue(request.getTakesOver());
+        if (request.getCreateRevision() == 0) joining.add(to);
+        else waiting.add(to);
     }
 
     private void takeUnlock(UnlockRequest request, StreamObserver<UnlockResponse> to) {
@@ -467,6 +463,7 @@ final class EtcdCallTest {
 
     @Test
     void aStopWaitsUntilItsWaitersHaveLeftTheQueueAlsoIfAnAnswerIsLost() {
+        follower.apply(new Command.RaiseVersion(ClusterVersion.WITH_LOCK_TAKEOVER));
         var response = locks.lock(call, LOCK);
         join(6, false);
         CompletableFuture<Void> stopped = locks.stop();
@@ -479,6 +476,21 @@ final class EtcdCallTest {
         assertTrue(stopped.isDone());
         UnlockRequest leave = LEAVE.toBuilder().setModRevision(6).build();
         assertEquals(List.of(leave, leave), unlocked);
+    }
+
+    /** A member of 0.4.0 may meanwhile have given the lock to a repetition, without a write. */
+    @Test
+    void aWaiterTriesOnlyOnceToLeaveTheQueueBeforeAllMembersAreUpgraded() {
+        var _ = locks.lock(call, LOCK);
+        join(5, false);
+        call.end();
+        loop.runPendingTasks();
+        unlocking
+                .removeFirst()
+                .onError(follower.failures.of(new Failure.NotLeader(Optional.empty())));
+        turn(Optional.empty());
+
+        assertEquals(List.of(LEAVE), unlocked);
     }
 
     @Test

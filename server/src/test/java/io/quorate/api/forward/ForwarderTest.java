@@ -225,7 +225,7 @@ final class ForwarderTest {
     void aReplicaLearnsTheKeyspaceThatTheClientNamed() throws InterruptedException {
         var route =
                 new CallRoute.Replica<PutRequest, PutResponse>(
-                        new GroupId(2), member, ReplicaSet.of(1, Members.NONE), false);
+                        new GroupId(2), member, ReplicaSet.of(1, Members.NONE), false, false);
         var headers = new Metadata();
         headers.put(KeyspaceHeader.KEY, "orders");
         loop.run(() -> {

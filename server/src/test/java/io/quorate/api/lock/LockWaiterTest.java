@@ -2,15 +2,12 @@ package io.quorate.api.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.StatusRuntimeException;
 import io.quorate.api.group.ServiceFixture;
 import io.quorate.core.Bytes;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.state.mvcc.KeySpan;
@@ -28,16 +25,11 @@ import io.quorate.v1.ResignRequest;
 import io.quorate.v1.ResignResponse;
 import io.quorate.v1.UnlockRequest;
 import io.quorate.v1.UnlockResponse;
-import io.quorate.v1.WaitingMember;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** A lock that one client holds, and for which others wait. */
 final class LockWaiterTest {
@@ -45,10 +37,8 @@ final class LockWaiterTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("jobs");
 
     private final ServiceFixture served = new ServiceFixture();
-    private final Set<NodeId> removed = new HashSet<>();
     private final LocksService service =
-            new LocksService(
-                    served.context, served.watches, () -> served.nowNanos, removed::contains);
+            new LocksService(served.context, served.watches, () -> served.nowNanos);
     private Fence held;
 
     @BeforeEach
@@ -150,98 +140,6 @@ final class LockWaiterTest {
         second.cancel();
         served.settle();
         assertNothingIsOpen();
-    }
-
-    /** Lease 2 joins the queue, and the member n4 waits with its place for a second. */
-    private FakeCall<LockResponse> waitAsMember() {
-        FakeCall<LockResponse> joining = ask(2, 1);
-        served.advanceTime(1_000);
-        long created = joining.responses.getFirst().getFence().getCreateRevision();
-        var request = LockRequest.newBuilder().setName(NAME).setLease(2).setWaitMs(1_000);
-        request.getWaitingMemberBuilder().setId("n4").setModRevision(created);
-        var call = new FakeCall<LockResponse>();
-        service.lock(request.setCreateRevision(created).build(), call);
-        served.settle();
-        return call;
-    }
-
-    /** How a wait can end. */
-    enum End {
-        TIMEOUT,
-        CANCELLATION,
-        RELEASE
-    }
-
-    private void end(FakeCall<LockResponse> call, End end) {
-        switch (end) {
-            case TIMEOUT -> served.advanceTime(1_000);
-            case CANCELLATION -> call.cancel();
-            case RELEASE -> unlock(held);
-        }
-        served.settle();
-    }
-
-    private boolean isFreeAfterItsHolder() {
-        FakeCall<LockResponse> third = ask(3, 0);
-        unlock(held);
-        return !third.responses.isEmpty() && third.responses.getFirst().getHeld();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theWaitOfARemovedMemberLeavesTheQueue(End end) {
-        FakeCall<LockResponse> call = waitAsMember();
-        removed.add(new NodeId("n4"));
-        end(call, end);
-
-        assertEquals(List.of(), call.responses);
-        assertTrue(isFreeAfterItsHolder());
-        assertNothingIsOpen();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theWaitOfAMemberKeepsItsPlace(End end) {
-        FakeCall<LockResponse> call = waitAsMember();
-        removed.add(new NodeId("n5"));
-        end(call, end);
-
-        assertFalse(isFreeAfterItsHolder());
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theWaitOfARemovedMemberKeepsAPlaceThatWasTakenOver(End end) {
-        FakeCall<LockResponse> call = waitAsMember();
-        var again = LockRequest.newBuilder().setName(NAME).setLease(2).setTakesOver(true);
-        service.lock(again.build(), new FakeCall<>());
-        served.settle();
-        removed.add(new NodeId("n4"));
-        end(call, end);
-
-        assertFalse(isFreeAfterItsHolder());
-    }
-
-    @Test
-    void aWaitingMemberMustNameItselfAndItsPlace() {
-        var member = WaitingMember.newBuilder().setId("n4").setModRevision(5).build();
-        var valid =
-                LockRequest.newBuilder()
-                        .setName(NAME)
-                        .setLease(2)
-                        .setCreateRevision(5)
-                        .setWaitingMember(member)
-                        .build();
-        for (var request :
-                List.of(
-                        valid.toBuilder().clearCreateRevision(),
-                        valid.toBuilder().setWaitingMember(member.toBuilder().setId("n 4")),
-                        valid.toBuilder()
-                                .setWaitingMember(member.toBuilder().clearModRevision()))) {
-            assertThrows(
-                    StatusRuntimeException.class,
-                    () -> service.lock(request.build(), new FakeCall<>()));
-        }
     }
 
     @Test

@@ -105,9 +105,12 @@ final class ChurnLoad implements AutoCloseable {
 
     /** Puts a key with a new lease. Half of the leases are revoked, and the others expire. */
     void register() {
-        var leases = LeaseGrpc.newBlockingStub(inKeyspace(anyOf(members))).withDeadlineAfter(CALL_TIMEOUT);
+        var leases =
+                LeaseGrpc.newBlockingStub(inKeyspace(anyOf(members)))
+                        .withDeadlineAfter(CALL_TIMEOUT);
         long lease =
-                leases.leaseGrant(Etcd.LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build()).getID();
+                leases.leaseGrant(Etcd.LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build())
+                        .getID();
         var put = EtcdTarget.putRequest("/events/" + lease, small.apply(0)).toBuilder();
         var _ = kv(anyOf(members)).put(put.setLease(lease).build());
         if (ThreadLocalRandom.current().nextBoolean()) return;
@@ -131,14 +134,18 @@ final class ChurnLoad implements AutoCloseable {
     }
 
     /** Reads events until the call's deadline. Each must follow the one before it. */
-    private void watch(Channel connection, long after) throws InterruptedException, StatusException {
+    private void watch(Channel connection, long after)
+            throws InterruptedException, StatusException {
         var create =
                 Etcd.WatchCreateRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(PREFIX))
                         .setRangeEnd(PREFIX_END)
                         .setStartRevision(after + 1)
                         .setPrevKv(true);
-        var stream = WatchGrpc.newBlockingV2Stub(inKeyspace(connection)).withDeadlineAfter(WATCH_TIME).watch();
+        var stream =
+                WatchGrpc.newBlockingV2Stub(inKeyspace(connection))
+                        .withDeadlineAfter(WATCH_TIME)
+                        .watch();
         var _ = stream.write(Etcd.WatchRequest.newBuilder().setCreateRequest(create).build());
         long last = after;
         for (var response = stream.read(); response != null; response = stream.read()) {
@@ -172,7 +179,9 @@ final class ChurnLoad implements AutoCloseable {
     }
 
     private void compact(long revision) {
-        var _ = kv(anyOf(members)).compact(Etcd.CompactionRequest.newBuilder().setRevision(revision).build());
+        var _ =
+                kv(anyOf(members))
+                        .compact(Etcd.CompactionRequest.newBuilder().setRevision(revision).build());
     }
 
     long updates() {
@@ -189,7 +198,8 @@ final class ChurnLoad implements AutoCloseable {
     }
 
     private Channel inKeyspace(Channel member) {
-        return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
+        return ClientInterceptors.intercept(
+                member, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private static <T> T anyOf(List<T> all) {

@@ -124,8 +124,7 @@ final class EtcdWorkloads {
                 .addSuccess(
                         Etcd.RequestOp.newBuilder()
                                 .setRequestPut(EtcdTarget.putRequest(key, value)))
-                .addFailure(
-                        Etcd.RequestOp.newBuilder().setRequestRange(EtcdTarget.range(key)))
+                .addFailure(Etcd.RequestOp.newBuilder().setRequestRange(EtcdTarget.range(key)))
                 .build();
     }
 

@@ -80,7 +80,8 @@ final class LongRun extends Scenario {
         Path jcmd = Jdk.tool("jcmd");
         var flags = new ArrayList<>(PATIENT);
         flags.addAll(List.of("--initial-learners=n3", "--scrub-rate=8MiB"));
-        try (Cluster cluster = Cluster.ofKvd(Distribution.home(), directory(), NODES.size(), flags);
+        try (Cluster cluster =
+                        Cluster.ofKvd(Distribution.home(), directory(), NODES.size(), flags);
                 KvClient client = LongTimeoutClient.of(cluster.endpoints());
                 var inDefault = new ChurnLoad(cluster.addresses(), "default");
                 var inPlaced = new ChurnLoad(cluster.addresses(), PLACED)) {
@@ -89,7 +90,11 @@ final class LongRun extends Scenario {
             client.placement().pause();
             List<ChurnLoad> loads = List.of(inDefault, inPlaced);
             Path backups = directory();
-            printHead(Stream.concat(Stream.of("round"), Stream.of(Figure.values()).map(figure -> figure.title)).toArray(String[]::new));
+            printHead(
+                    Stream.concat(
+                                    Stream.of("round"),
+                                    Stream.of(Figure.values()).map(figure -> figure.title))
+                            .toArray(String[]::new));
             List<Map<Figure, Double>> samples = new ArrayList<>();
             for (int round = 1; round <= rounds; round++) {
                 double rate = runRound(loads, groups, backups);
@@ -127,7 +132,9 @@ final class LongRun extends Scenario {
     private static CompletableFuture<Void> repeat(Runnable step, Duration period, long endNanos) {
         Runnable steps =
                 () -> {
-                    for (long now = System.nanoTime(); now - endNanos < 0; now = System.nanoTime()) {
+                    for (long now = System.nanoTime();
+                            now - endNanos < 0;
+                            now = System.nanoTime()) {
                         step.run();
                         long pauseNanos = Math.min(period.toNanos(), endNanos - now);
                         Polling.sleep(Duration.ofNanos(now + pauseNanos - System.nanoTime()));
@@ -139,7 +146,8 @@ final class LongRun extends Scenario {
     /** Moves the replica of the node after the free one, so that each node has its turn. */
     private static void moveAndSave(PlacedGroups groups, Path backups) {
         Placement.Group group = groups.settled(PLACED);
-        String free = NODES.stream().filter(id -> !group.replicas().contains(id)).findAny().orElseThrow();
+        String free =
+                NODES.stream().filter(id -> !group.replicas().contains(id)).findAny().orElseThrow();
         groups.move(PLACED, NODES.get((NODES.indexOf(free) + 1) % NODES.size()), free);
         groups.cluster().repeatUntilDone("backup save " + backups + " --keep 2");
     }
@@ -147,13 +155,19 @@ final class LongRun extends Scenario {
     private static Map<Figure, Double> sample(Cluster cluster, Path jcmd, double rate) {
         Polling.await(
                 "the nodes have removed the compacted history",
-                () -> cluster.metric("quorate_server_compaction_pending") + cluster.metric("quorate_store_compactions_running") == 0);
+                () ->
+                        cluster.metric("quorate_server_compaction_pending")
+                                        + cluster.metric("quorate_store_compactions_running")
+                                == 0);
         var sample = new EnumMap<Figure, Double>(Figure.class);
         sample.put(Figure.HEAP, sum(cluster, pid -> ProcessStats.liveHeapBytes(jcmd, pid)) / MIB);
         sample.put(Figure.THREADS, sum(cluster, ProcessStats::threads));
         sample.put(Figure.FILES, (double) cluster.metric("process_open_fds"));
         sample.put(Figure.RESIDENT, sum(cluster, ProcessStats::residentBytes) / MIB);
-        long disk = IntStream.range(0, NODES.size()).mapToLong(i -> bytesIn(cluster.dataDir(i).toFile())).sum();
+        long disk =
+                IntStream.range(0, NODES.size())
+                        .mapToLong(i -> bytesIn(cluster.dataDir(i).toFile()))
+                        .sum();
         sample.put(Figure.DISK, disk / MIB);
         sample.put(Figure.RATE, rate);
         return sample;
@@ -166,7 +180,9 @@ final class LongRun extends Scenario {
     /** The bytes below a path. A file that a node deletes meanwhile counts as empty. */
     private static long bytesIn(File path) {
         File[] children = path.listFiles();
-        return children == null ? path.length() : Stream.of(children).mapToLong(LongRun::bytesIn).sum();
+        return children == null
+                ? path.length()
+                : Stream.of(children).mapToLong(LongRun::bytesIn).sum();
     }
 
     private static void printRow(String name, Map<Figure, Double> figures, String format) {
@@ -177,7 +193,9 @@ final class LongRun extends Scenario {
     private static void report(List<Map<Figure, Double>> settled, List<ChurnLoad> loads) {
         var growth = new EnumMap<Figure, Double>(Figure.class);
         for (Figure figure : Figure.values())
-            growth.put(figure, Trend.percent(settled.stream().map(sample -> sample.get(figure)).toList()));
+            growth.put(
+                    figure,
+                    Trend.percent(settled.stream().map(sample -> sample.get(figure)).toList()));
         printRow("trend", growth, "%+.1f %%");
         print("");
         long failed = 0;
@@ -188,6 +206,9 @@ final class LongRun extends Scenario {
             }
         }
         check(failed * 100 < updates(loads), "more steps have failed than one for 100 updates");
-        growth.forEach((figure, percent) -> check(percent < figure.growthMax, figure.title + ": grows by " + figure.growthMax + " percent or more"));
+        growth.forEach((figure, percent) ->
+                check(
+                        percent < figure.growthMax,
+                        figure.title + ": grows by " + figure.growthMax + " percent or more"));
     }
 }

@@ -211,7 +211,6 @@ class TenantsIT {
         KvdNode holder = cluster.node(holder());
         KvdNode called = others().getFirst();
         var shop = opened(new EtcdClient(ports.get(called.id())));
-        awaitLeaderAt(called);
         EtcdLock.LockResponse held = lock(shop);
         var waiter = CompletableFuture.supplyAsync(() -> lock(shop), Thread::startVirtualThread);
         Eventually.holds(() -> assertEquals(2, shop.range(EtcdClient.prefix("k/")).getCount()));
@@ -228,19 +227,14 @@ class TenantsIT {
         assertEquals(queue.getKvs(0).getKey(), next.getKey());
         assertEquals(queue.getHeader(), next.getHeader());
 
-        awaitLeaderAt(called);
         var last = CompletableFuture.supplyAsync(() -> lock(shop), Thread::startVirtualThread);
         Eventually.holds(() -> assertEquals(2, shop.range(EtcdClient.prefix("k/")).getCount()));
         var atHolder = opened(new EtcdClient(ports.get(holder.id())));
         assertEquals(0, called.terminate());
         assertThrows(ExecutionException.class, last::get);
-        assertEquals(queue.getKvsList(), atHolder.range(EtcdClient.prefix("k/")).getKvsList());
-    }
-
-    /** Until a member knows the group's leader, it forwards a lock call as a whole. */
-    private void awaitLeaderAt(KvdNode node) {
-        Eventually.holds(
-                () -> assertEquals(200, assertDoesNotThrow(() -> health(ports.get(node.id())))));
+        Eventually.holds(() ->
+                assertEquals(
+                        queue.getKvsList(), atHolder.range(EtcdClient.prefix("k/")).getKvsList()));
     }
 
     private static EtcdLock.LockResponse lock(EtcdClient client) {

@@ -85,7 +85,8 @@ final class Operator {
         Runnable removal = () -> cluster.change("member remove " + removed.id + " --wait");
         if (OperatedMember.isThisBuild()) {
             try (var client = new ForwardedClient(removed)) {
-                client.assertWatchEndsAt(removal);
+                OperatedMember other = cluster.member(placedReplicas().getFirst());
+                client.assertWatchEndsAt(() -> client.assertWaiterLeavesAt(removal, other));
             }
         } else {
             removal.run();

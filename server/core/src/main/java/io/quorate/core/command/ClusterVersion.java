@@ -96,6 +96,9 @@ public final class ClusterVersion {
     /** The version since which a save holds its history, and a load keeps the leases' owners. */
     public static final int WITH_WHOLE_SAVES = 10;
 
+    /** The version since which a failed etcd Lock leaves the key of its repetition in the queue. */
+    public static final int WITH_LOCK_TAKEOVER = 10;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = 10;
 
