@@ -533,9 +533,20 @@ public final class Replica implements GroupReplica {
         health.update(nowNanos, own, mustNotLead()).ifPresent(this::step);
     }
 
-    /** Whether new writes can reach this replica: it has a leader, and is not fenced off. */
+    /**
+     * Whether new writes can reach this replica: it has a leader, is not fenced off, and keeps up.
+     */
     private boolean isFed() {
-        return engineView.leader().isPresent() && site.fence().isEmpty();
+        return engineView.leader().isPresent() && site.fence().isEmpty() && !isHeldBackByDisk();
+    }
+
+    /**
+     * Whether this replica is a follower whose full or hung disk keeps it from applying entries.
+     */
+    private boolean isHeldBackByDisk() {
+        return (leaderHealth.isDiskStalled() || !leaderHealth.hasSpace())
+                && !engineView.leads()
+                && state.applied().index() < engineView.commitIndex();
     }
 
     /**

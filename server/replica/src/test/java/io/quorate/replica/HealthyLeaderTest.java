@@ -4,14 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.watch.RecordingSink;
+import io.quorate.replica.watch.WatchEnd;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +80,25 @@ final class HealthyLeaderTest {
         RecordedRead later = ReplicaContract.read(follower, ReplicaInput.ReadLevel.LINEARIZABLE);
         cluster.runUntil("an answer", later::isComplete);
         assertEquals(Optional.empty(), later.failure());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFollowerEndsItsWatchesOnceItsFullDiskHoldsItBack(EngineKind kind) {
+        ReplicaCluster cluster = cluster(kind);
+        ReplicaMember follower = followers(cluster).getFirst();
+        var sink = new RecordingSink(100);
+        var key = WatchSelector.allOf(KeySpan.ofKey(Keyspaces.DEFAULT, Bytes.utf8("k")));
+        assertTrue(follower.watches().open(key, 0, Long.MAX_VALUE / 2, sink).isPresent());
+        follower.post(new ReplicaInput.JournalSpace(false));
+        cluster.putUntilDone("k", "applied");
+        cluster.run(6_000);
+        assertEquals(Optional.empty(), sink.end());
+
+        follower.stallStore(true);
+        cluster.putUntilDone("k", "not applied");
+        cluster.run(6_000);
+        assertEquals(Optional.of(new WatchEnd.NoLeader()), sink.end());
     }
 
     @ParameterizedTest

@@ -145,16 +145,19 @@ public final class EtcdMethods {
 
     /** Like {@link #spec(MethodDescriptor)}, but a transaction without writes counts as a read. */
     static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method, Q request) {
-        return request instanceof Etcd.TxnRequest txn
-                        && EtcdTxn.hasOnly(txn, Etcd.RequestOp::hasRequestRange)
+        return request instanceof Etcd.TxnRequest txn && EtcdTxn.onlyReads(txn)
                 ? spec(method).with(MethodSpec.Trait.READ_ONLY)
                 : spec(method);
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
         // A streaming method (watches, lease renewals) counts as read-only, because clients resume
-        // a broken stream by themselves.
-        boolean isRead = isReadOnly(method) || !method.getType().serverSendsOneMessage();
+        // a broken stream by themselves. So do the methods for hashes, alarms and defragmentation,
+        // which change nothing in Quorate.
+        boolean isRead =
+                isReadOnly(method)
+                        || !method.getType().serverSendsOneMessage()
+                        || MAINTAIN_REPLICA.contains(method.getBareMethodName());
         MethodSpec<?> spec = MethodSpec.ofEtcd(method);
         if (isRead) return spec.with(MethodSpec.Trait.READ_ONLY);
         // A repeated Lock or Campaign takes over the queue entry of its lease.

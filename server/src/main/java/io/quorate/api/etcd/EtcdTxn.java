@@ -57,8 +57,17 @@ final class EtcdTxn {
         return hasOnly(txn, operation -> operation.getRequestRange().getSerializable());
     }
 
-    /** Whether all operations in both branches of a transaction are of one kind. */
-    static boolean hasOnly(Etcd.TxnRequest txn, Predicate<Etcd.RequestOp> kind) {
+    /** Whether no branch of a transaction writes, and none of its nested transactions either. */
+    static boolean onlyReads(Etcd.TxnRequest txn) {
+        return hasOnly(
+                txn,
+                operation ->
+                        operation.hasRequestTxn()
+                                ? onlyReads(operation.getRequestTxn())
+                                : operation.hasRequestRange());
+    }
+
+    private static boolean hasOnly(Etcd.TxnRequest txn, Predicate<Etcd.RequestOp> kind) {
         return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                 .allMatch(kind);
     }

@@ -274,7 +274,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
      * <ul>
      *   <li>The write was refused only because a cross-group transaction has locked its key.
      *   <li>The write removes a failed call's key from a lock's queue. No client would retry that
-     *       removal.
+     *       removal, so it also waits until a full disk has space again.
      * </ul>
      */
     private boolean isTransient(ErrorDetail detail) {
@@ -287,6 +287,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
                                     || request instanceof RangeRequest
                                     || request instanceof DumpKeysRequest
                                     || detail.getKeyLocked();
+                    case NO_SPACE -> isConditionalUnlock();
                     case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
                     default -> false;
                 };

@@ -470,12 +470,14 @@ final class EtcdCallTest {
         assertTrue(EtcdAvailability.isTurnedAway(Status.fromThrowable(response.exceptionNow())));
         unlocking.removeFirst().onError(follower.failures.of(new Failure.OutcomeUnknown("lost")));
         turn(Optional.empty());
+        unlocking.removeFirst().onError(follower.failures.of(new Failure.NoSpace()));
+        turn(Optional.empty());
         assertFalse(stopped.isDone());
 
         Responses.send(unlocking.removeFirst(), UnlockResponse.getDefaultInstance());
         assertTrue(stopped.isDone());
         UnlockRequest leave = LEAVE.toBuilder().setModRevision(6).build();
-        assertEquals(List.of(leave, leave), unlocked);
+        assertEquals(List.of(leave, leave, leave), unlocked);
     }
 
     /** A member of 0.4.0 may meanwhile have given the lock to a repetition, without a write. */
@@ -519,8 +521,15 @@ final class EtcdCallTest {
         var txn = Etcd.TxnRequest.newBuilder();
         txn.addSuccessBuilder().getRequestRangeBuilder().setKey(LIST);
         assertTrue(isRead(txn.build()));
+        assertTrue(isRead(around(txn.build())));
         txn.addFailureBuilder().getRequestPutBuilder().setKey(LIST);
         assertFalse(isRead(txn.build()));
+        assertFalse(isRead(around(txn.build())));
+    }
+
+    private static Etcd.TxnRequest around(Etcd.TxnRequest nested) {
+        var operation = Etcd.RequestOp.newBuilder().setRequestTxn(nested);
+        return Etcd.TxnRequest.newBuilder().addSuccess(operation).build();
     }
 
     private static boolean isRead(Etcd.TxnRequest txn) {

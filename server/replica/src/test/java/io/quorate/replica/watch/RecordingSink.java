@@ -61,7 +61,7 @@ public final class RecordingSink implements WatchSink {
         return batches.isEmpty() ? -1 : batches.getLast().through();
     }
 
-    Optional<WatchEnd> end() {
+    public Optional<WatchEnd> end() {
         return end;
     }
 }
