@@ -56,8 +56,9 @@ public record ReplicaLocator(
     }
 
     /**
-     * Whether a node in this site can serve reads. A node that reports that it knows no leader of
-     * group 1 is likely cut off from the other site, and so from its own group's leader too.
+     * Whether the given node is up, is in the same site as this node, and can probably serve reads.
+     * A node that knows no leader of the cluster's metadata group does not qualify: that node is
+     * probably cut off from the site where the leaders run.
      */
     private boolean servesThisSite(NodeId node) {
         return reports.isUp(node)

@@ -13,8 +13,8 @@ import io.quorate.wire.RedirectHeader;
 import java.util.List;
 
 /**
- * Determines from a call's headers whether the client chooses the group itself or leaves that to
- * the server. Released clients depend on these rules, so they must not change.
+ * Determines from a call's headers who chooses the consensus group that serves the call: the client
+ * or the server. Released clients depend on these rules, so the rules must not change.
  */
 final class RoutingHeaders {
 
@@ -59,10 +59,10 @@ final class RoutingHeaders {
         // If the keyspace is in another group, group 1 returns an error that tells the client which
         // header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Do not route a Java client's request to a quorum (leaderless) keyspace. Send it to the
-        // default group instead, whose error tells the client that the keyspace is leaderless. Only
-        // then does the client send the quorum options and causal contexts (version vectors) that
-        // such a keyspace requires.
+        // The Java client must learn that a keyspace is a quorum (leaderless) keyspace, because
+        // only then does it send the quorum options and version vectors that such a keyspace
+        // requires. So never route its request to a quorum keyspace. The request goes to the
+        // default group instead, which returns an error that tells the client the keyspace's kind.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }
 

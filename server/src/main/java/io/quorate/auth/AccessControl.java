@@ -99,10 +99,13 @@ public final class AccessControl {
     private long awaitedIndex;
 
     /**
-     * @param firstGroup passes requests to the local replica of group 1, which stores the users
-     * @param staleMax how long the node keeps authorizing calls while group 1 has no leader; empty
-     *     for no limit
-     * @param passwordRounds the hash iterations for each new password
+     * Creates the access control of one node.
+     *
+     * @param firstGroup passes requests to this node's replica of the consensus group that stores
+     *     the users (group 1)
+     * @param staleMax how long the node keeps authorizing calls from its possibly stale copy of the
+     *     users, after losing touch with that group's leader; empty for no limit
+     * @param passwordRounds the number of hash iterations for each new password
      */
     public AccessControl(
             Executor loop,
@@ -165,8 +168,8 @@ public final class AccessControl {
     }
 
     /**
-     * Whether authentication is on, and the caller is not known to be signed in. A token in the
-     * authorization header does not count until this node has verified it.
+     * Whether authentication is on and the caller has not yet been authenticated. A caller who
+     * sends an auth token counts as unauthenticated until this node has verified that token.
      */
     public boolean isUnauthenticated(ServerCall<?, ?> call, Optional<String> authorization) {
         return rights.first().isEnabled()
@@ -245,8 +248,9 @@ public final class AccessControl {
     }
 
     /**
-     * Authorizes open streams again: all of them if the rights or members have changed, and
-     * otherwise, once a second, those whose credential has expired.
+     * Checks that open streams are still authorized. Checks all streams if the users' permissions
+     * or the cluster's members have changed. Also checks, once a second, the streams whose
+     * credential has expired.
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
@@ -331,9 +335,10 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with group 1, which stores the users. True if the node knows the
-     * group's leader, and has applied everything that was committed when this method last returned
-     * true. The method saves that commit index in {@code awaitedIndex}.
+     * Whether this node keeps up with the consensus group that stores the users (group 1). Each
+     * successful check saves the group's current commit index in {@code awaitedIndex}. A later
+     * check succeeds only if the node has applied the log up to that index and knows the group's
+     * leader.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

@@ -51,10 +51,12 @@ final class BackupFile {
     }
 
     /**
-     * Reads and checks the whole backup, and returns the snapshots by group. {@code in} reads the
-     * backup file or, for a directory, its file of manifests.
+     * Reads and checks the whole backup, and returns the snapshots by group.
      *
-     * @throws CorruptException if the file differs from what was saved
+     * @param backup the backup, which is either a single file or a directory
+     * @param in the content of the single file or, for a directory, of the file that holds the
+     *     snapshots' manifests
+     * @throws CorruptException if the backup differs from what was saved
      */
     static SortedMap<Integer, SavedSnapshot> check(Path backup, InputStream in) throws IOException {
         try (var from = new BackupFrame.Reader(backup, in, new Errors())) {

@@ -28,9 +28,11 @@ final class GroupSnapshots implements AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 15;
 
     /**
-     * Two groups whose snapshots disagree on which cross-group transactions they contain. Each
-     * snapshot has a checksum of the transactions that the two groups share, and {@code difference}
-     * is the difference between those checksums.
+     * An inconsistency in a backup: the snapshots of two consensus groups disagree about which of
+     * the transactions that span both groups have been applied.
+     *
+     * @param difference each snapshot has a checksum of those transactions; this is the checksum
+     *     from {@code group} minus the checksum from {@code other}
      */
     record Tear(int group, int other, long difference) {
 
@@ -91,12 +93,12 @@ final class GroupSnapshots implements AutoCloseable {
     }
 
     /**
-     * The pairs of groups whose snapshots disagree about the transactions that span both groups.
-     * Deleted groups are ignored.
+     * Finds the pairs of consensus groups whose snapshots disagree about the transactions that span
+     * both groups.
      *
-     * <p>The list of groups to back up comes from the snapshot of group 1 (the metadata group). A
-     * group created after that snapshot is missing from the backup, so any transaction with that
-     * group counts as a disagreement.
+     * <p>Two kinds of group have no snapshot. A deleted group is ignored. A group that was created
+     * after the snapshot of the cluster's metadata was taken is not ignored: the backup lacks that
+     * group's part of every transaction, so any transaction with that group is a disagreement.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Handles Ctrl-C, and the exit of the program that reads the output. Both cancel the running
- * command, which reports its outcome as usual and sets the exit code. Thread-safe.
+ * Cancels the running command on Ctrl-C, or when the program that reads kvctl's output exits, as
+ * {@code head} does in a pipe. The cancelled command still reports its outcome and sets the exit
+ * code. Thread-safe.
  */
 public final class Interruption {
 
@@ -38,8 +39,10 @@ public final class Interruption {
     }
 
     /**
-     * Creates a handler that can watch for a closed output pipe. {@code readerGone} blocks until
-     * the pipe is closed. It returns false if the system cannot detect a closed pipe.
+     * Creates a handler that can watch for a closed output pipe.
+     *
+     * @param readerGone blocks until the program that reads the output closes the pipe, and then
+     *     returns true; returns false if the operating system cannot detect a closed pipe
      */
     public Interruption(BooleanSupplier readerGone) {
         this.readerGone = readerGone;
@@ -102,8 +105,9 @@ public final class Interruption {
     }
 
     /**
-     * The shutdown hook. Cancels the running command, and delays the exit of the JVM by the grace
-     * period, in which the main thread prints the outcome and halts the process.
+     * The JVM's shutdown hook. Cancels the running command, and then delays the JVM's exit for a
+     * grace period. The delay gives the main thread time to print the command's outcome and halt
+     * the process.
      */
     public void onShutdown() {
         interrupt();

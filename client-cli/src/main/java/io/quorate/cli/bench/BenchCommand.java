@@ -177,8 +177,9 @@ public final class BenchCommand extends Subcommand {
     }
 
     /**
-     * Whether the keyspace keeps concurrent values of a key (siblings). This method begins by
-     * reading a key, so the benchmark also fails early if the keyspace does not answer.
+     * Whether the keyspace keeps all the values of concurrent writes to a key (siblings). Also
+     * serves as an early check of the keyspace: this method reads a key, and throws if the keyspace
+     * does not answer.
      */
     private static boolean keepsSiblings(KvClient there, String name) {
         if (there.siblings(bytes(KvTarget.key(0))).header().quorum().isEmpty()) return false;

@@ -40,9 +40,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * The ids of this keyspace's replicas whose reported state passes the test {@code holds}.
-     * Includes replicas that are being moved away. Considers only the nodes that answered the
-     * doctor and still take part in replication.
+     * The ids of the available replicas whose reported state passes the given test, including
+     * replicas that are being moved to other nodes. A replica is available if its node answered
+     * {@code kvctl doctor} and still takes part in replication.
      */
     List<String> where(Predicate<RingReplicaFacts> holds) {
         return holders().stream()
@@ -81,10 +81,10 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the only complete copy of the keys may be on an unavailable replica that is being
-     * moved away. True if both of these hold: no available replica has all the writes that it
-     * acknowledged (see {@link #complete}), and a replica that is being moved away does not answer
-     * or no longer takes part in replication.
+     * Whether the keyspace has to wait for an old replica to come back. An old replica is one that
+     * is being moved away from its node. True if an old replica is unavailable, and no available
+     * replica still has every write that it acknowledged. The old replica may then hold the only
+     * complete copy of the keys.
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()
@@ -93,9 +93,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the keyspace can be exported from this node alone. The node's replica of the cluster
-     * metadata (group 1) must not be corrupt either, because the client looks the keyspace up
-     * there.
+     * Whether the keyspace can be exported from this node alone. The node must have a serving
+     * replica of the keyspace. The node's copy of the cluster's metadata must also be free of
+     * corruption, because the export looks the keyspace up in that metadata.
      */
     boolean canBeExportedFrom(Node node) {
         return node.ringReplica(location.getGroup())

@@ -52,10 +52,11 @@ record ListTransactions(Function<String, Bytes> keys, long lease) {
     }
 
     /**
-     * Executes an append, or a transaction whose steps read lists and append to them. One request
-     * reads the lists, and a second one writes them.
+     * Executes an append, or a transaction whose steps read lists and append to them. Sends one
+     * request to read the lists, and a second request to write them.
      *
-     * @throws KvException if the second request failed
+     * @throws KvException if the write request failed; a failed read is returned as {@code
+     *     Outcome.Fail} instead
      */
     Outcome execute(Kv kv, Invocation invocation) {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {

@@ -161,10 +161,12 @@ final class EtcdLeases {
     }
 
     /**
-     * Fails unless the caller has read permission for all these keys. If this node's copy of the
-     * permissions denies a key, this method makes an ordinary get of that key. The get refreshes
-     * the permissions first. If the key is still denied, the get fails and records the denial in
-     * the audit log.
+     * Fails unless the caller has read permission for all these keys.
+     *
+     * <p>This node's copy of the permissions can be stale, so a denial by that copy is not final.
+     * The method then sends an ordinary get for the denied key, which checks against up-to-date
+     * permissions. If the get is denied too, the audit log records the denial and this method
+     * fails.
      */
     private static CompletableFuture<Void> requireReadable(
             EtcdCall call, CallAuthorizer caller, List<Bytes> keys) {

@@ -263,11 +263,11 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Whether this stream's watches stay open while there is no leader. As in etcd, they stay open
-     * unless the client set the require-leader header.
+     * Whether this stream's watches stay open while there is no leader. As in etcd, they normally
+     * stay open, unless the client set the require-leader header.
      *
-     * <p>If another member forwarded the stream to this node, the watches do not stay open. This
-     * node could be cut off from the leader while the forwarding member can still reach the leader.
+     * <p>Always false for a stream that another member forwarded to this node. That member may
+     * still reach the leader, so its client should not have to wait on this node.
      */
     boolean waitsForLeader() {
         return !needsLeader && call.client().port() == Port.CLIENTS && node.group().mayGetLeader();

@@ -15,9 +15,9 @@ import io.quorate.v1.ErrorReason;
  * Chooses the error with which a stream ends, because the error decides whether etcd clients resume
  * the stream. Runs on the event loop.
  *
- * <p>A client should resume if the serving replica has moved or died. A client must not resume if
- * its user's home keyspace has changed. The home keyspace serves the user's calls that name no
- * keyspace, so the stream would resume in a different keyspace.
+ * <p>A client should resume if the replica that served the stream has moved or died. There is one
+ * exception. A stream that names no keyspace uses its user's default ("home") keyspace. If the
+ * user's home has changed, the client must not resume, because it would get a different keyspace.
  */
 final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -50,10 +50,10 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
             super.close(resumable, details);
             return;
         }
-        // The call named no keyspace, so it went to its user's default ("home") keyspace. If the
-        // user now has a different home keyspace, deny access so that the client does not resume
-        // there. Update this node's copy of the users before checking. That copy can be stale even
-        // if the stream's replica already knows of the change.
+        // The client named no keyspace, so the stream used the user's default ("home") keyspace. If
+        // the user's home has changed since, end the stream with "permission denied", so that the
+        // client does not resume in the wrong keyspace. This node may not know of the change yet,
+        // so bring its copy of the users up to date first.
         access.sync()
                 .catchUp(_ -> {
                     if (isCancelled()) return;

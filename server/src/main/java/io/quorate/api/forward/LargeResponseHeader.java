@@ -7,17 +7,16 @@ import io.grpc.Metadata;
 import java.util.Optional;
 
 /**
- * A response header that announces the size of a large unary response. A member that has forwarded
- * the call uses it to delay reading the response, until the member's limit on memory for responses
- * leaves enough room.
+ * A response header that announces the size of a large unary response. When a member forwards a
+ * call to another member, this header tells the forwarding member how much memory the response will
+ * need. The forwarding member delays reading the response until that much memory is free.
  */
 public final class LargeResponseHeader {
 
     /**
-     * Responses up to this size get no header that announces their size. The header lets a
-     * forwarding member save memory by delaying its read of a response. That saves nothing for a
-     * response that fits in gRPC's largest flow-control window, which has this size, because such a
-     * response can arrive in full before the member asks for it.
+     * Responses up to this size get no size header. The size is that of gRPC's largest flow-control
+     * window, so such a response can arrive in full before the receiver asks for it. A member that
+     * forwarded the call would therefore save no memory by delaying its read.
      */
     private static final int UNANNOUNCED_BYTES_MAX = 8 << 20;
 

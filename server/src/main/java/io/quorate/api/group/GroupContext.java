@@ -68,9 +68,10 @@ public record GroupContext(
     }
 
     /**
-     * The callback that responds to a call when its membership change or leadership transfer ends.
+     * Creates a callback for a membership change or a leadership transfer. When that operation
+     * ends, the callback sends its result or its error to the client.
      *
-     * @param response builds the response from its header and the current leader
+     * @param response builds the response message from a response header and the current leader
      */
     public <T> ChangeCallback responding(
             StreamObserver<T> call, BiFunction<ResponseHeader, Optional<NodeId>, T> response) {

@@ -37,8 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves transactions across keyspaces. Each transaction is served by its coordinating group, which
- * is the lowest-numbered group that the transaction uses. Runs on the event loop.
+ * Serves transactions that span keyspaces. Of the consensus groups that store a transaction's
+ * keyspaces, the lowest-numbered group coordinates the transaction. Runs on the event loop.
  *
  * @param first the state of the metadata group (group 1), which has the names of all keyspaces
  * @param directory supplies this node's newest copy of the map from keyspaces to their groups
@@ -55,9 +55,9 @@ public record MultiTxns(
     }
 
     /**
-     * Runs a transaction. This node's copies of the keyspace list and the cluster version may be
-     * stale. So before refusing a transaction because of these copies, the node catches up with
-     * group 1, which stores the originals, and checks again.
+     * Runs a transaction. If this node's copy of the cluster's metadata rules the transaction out,
+     * for example because a keyspace is unknown, that copy may just be stale. So the node brings
+     * its copy up to date and checks again before it refuses the transaction.
      */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         check(request);
@@ -123,10 +123,11 @@ public record MultiTxns(
     }
 
     /**
-     * Finds a keyspace's group and id; empty if the keyspace does not exist. Also empty for a
-     * deleted keyspace that had its own group, even if this node's replica of the metadata group
-     * (group 1) still lists that keyspace. The list can be briefly stale in this way while a
-     * restarted node replays its log.
+     * Finds a keyspace's group and id; empty if the keyspace does not exist.
+     *
+     * <p>While a restarted node replays its log, its metadata replica ({@code first}) can still
+     * list a deleted keyspace. So for a keyspace with its own consensus group, only the newer copy
+     * in {@code directory} decides whether the keyspace exists.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
@@ -161,8 +162,9 @@ public record MultiTxns(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
                         (outcome, position) -> parts.response(outcome, position, headers, session));
-        // Pass the write to the two-phase commit driver instead of proposing it directly. The
-        // driver calls the write's callback only when the whole transaction has ended.
+        // A transaction across keyspaces needs two-phase commit, so wrap the write with txns.begin
+        // before posting it. The client then gets its response only when the whole transaction has
+        // ended.
         ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
         group.mailbox().post(txns.begin(group.failures().group(), input));
     }

@@ -36,8 +36,7 @@ final class MergeBudget {
         /**
          * Creates an empty reservation for a call.
          *
-         * @param keyspace identifies the call's keyspace: the id of the group that stores the
-         *     keyspace's first partition
+         * @param keyspace the call's keyspace, identified by the group of its first partition
          */
         Claim(GroupId keyspace) {
             this.keyspace = keyspace;

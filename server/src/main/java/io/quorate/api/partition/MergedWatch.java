@@ -31,15 +31,16 @@ final class MergedWatch {
     private final SortedMap<GroupId, Long> through = new TreeMap<>();
 
     /**
-     * The partitions that have sent a watch response in the current round. When every watched
-     * partition has responded, the set is cleared and a new round begins.
+     * The partitions that have responded since this set was last cleared. The set is cleared
+     * whenever it holds all watched partitions. At that moment the client can be told that the
+     * whole watch has made progress.
      */
     private final Set<GroupId> heard = new HashSet<>();
 
     /**
      * The partitions whose last response had events. The next response of such a partition is
-     * always relayed, even if it has no events. A client may be waiting for that response: it can
-     * hold back a revision's events until a later response shows that the revision is complete.
+     * always relayed, even if it is empty. Some clients need that response: they buffer a
+     * revision's events until a later response shows that the revision has no more events.
      */
     private final Set<GroupId> hadEvents = new HashSet<>();
 
@@ -50,8 +51,9 @@ final class MergedWatch {
     }
 
     /**
-     * Starts the watch. It determines every partition's start revision before opening any
-     * partition's watch, so that each resume token covers all partitions.
+     * Starts the watch. Determines the start revisions of all partitions first, and only then opens
+     * a watch on each partition. The order matters because every response carries a token for
+     * resuming the watch, and that token needs a revision for every partition.
      */
     void begin(List<GroupId> groups) {
         if (request.getFromRevision() != 0)

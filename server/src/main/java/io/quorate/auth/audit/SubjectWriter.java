@@ -25,8 +25,9 @@ import java.util.Set;
 final class SubjectWriter {
 
     /**
-     * The allowlist of fields to log, for request types that this class does not handle specially.
-     * A new field may hold a value or a secret, so it is not logged until it is added here.
+     * The names of the request fields that are written to the audit log, for request types that
+     * have no code of their own in this class. Unlisted fields are left out, because a newly added
+     * field might hold a stored value or a secret.
      */
     private static final Set<String> NAMING =
             Set.of(
@@ -69,8 +70,9 @@ final class SubjectWriter {
     private static final int BYTES_MAX = 32 << 10;
 
     /**
-     * What each field or list element counts toward an audit line's size limit, on top of its
-     * content. Without this, a request with many empty elements could make a line of any length.
+     * The fixed number of bytes charged against an audit line's size limit for each field or list
+     * element, on top of its content. Without this charge, a request with many empty elements could
+     * produce a line of any length.
      */
     private static final int FIELD_BYTES = 16;
 

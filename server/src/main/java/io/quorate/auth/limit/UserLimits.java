@@ -1,13 +1,14 @@
 package io.quorate.auth.limit;
 
 /**
- * The limits for each user at this member. 0 means no limit.
+ * The limits that this member applies to each user. 0 means no limit.
  *
- * @param requestsPerSecond each operation of a pipeline counts as a request
- * @param bytesPerSecond counts requests and responses together
- * @param watches open watches, including observers of elections
- * @param memoryPercent the percentage that one user may take of the node's memory for requests, and
- *     of its memory for responses
+ * @param requestsPerSecond the request rate; when a client streams batches of operations, each
+ *     operation counts as one request
+ * @param bytesPerSecond the data rate of requests and responses together
+ * @param watches the number of open watches, including streams that observe a leader election
+ * @param memoryPercent one user's share of each of the member's two memory limits: the limit for
+ *     requests and the limit for responses
  */
 public record UserLimits(
         long requestsPerSecond,

@@ -25,8 +25,9 @@ public final class ExportMarkers {
     public static final String MORE_VALUES = "more_values";
 
     /**
-     * The field of a "begin" line that holds the keyspace's number of partitions. If only one
-     * partition was exported, {@link #PARTITION} holds its index.
+     * The name of the JSON field that holds the keyspace's number of partitions, in the first
+     * ("begin") line of an export. If only one partition was exported, the field {@link #PARTITION}
+     * holds that partition's index.
      */
     public static final String PARTITIONS = "partitions";
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A change of replicas that a consensus group or leaderless keyspace needs, before a destination
- * node is chosen.
+ * A request to add or move one replica of a consensus group or leaderless keyspace. The planner has
+ * not yet chosen the node that will receive the replica.
  *
  * @param from the node that gives up its replica; empty if a replica is only added
  */
