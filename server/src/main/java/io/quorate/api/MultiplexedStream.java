@@ -32,20 +32,20 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One gRPC stream that carries several of a client's {@code Kv.Pipeline} calls. Each such call, a
- * "pipeline", streams batches of operations, and is served by a {@link MultiplexedPipeline}.
- * Results that the calls produce in the same event loop iteration are sent in one response. Runs on
- * the event loop.
+ * One gRPC stream that multiplexes several of a client's {@code Kv.Pipeline} calls. A Pipeline call
+ * is a streaming RPC that carries batches of operations; a {@link MultiplexedPipeline} serves each
+ * such call. Results that the calls produce in the same event loop iteration are sent in one
+ * response. Runs on the event loop.
  */
 final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
 
     private static final int REQUEST_FRAMES_MAX = 4_096;
 
     /**
-     * The most bytes of request batches that may be queued for all calls on this stream together.
-     * This is room for four batches of the maximum size. The calls share the stream's flow control,
-     * so a single call cannot be slowed down. Above this limit, the call with the largest queue
-     * fails instead.
+     * The limit on the bytes of requests queued for all calls on this stream together: room for
+     * four batches of the maximum size. When the limit is exceeded, the call with the largest queue
+     * fails. Backpressure on that call alone is not possible, because all calls share the stream's
+     * flow control.
      */
     private static final int WAITING_BYTES_MAX = 8 << 20;
 
@@ -82,9 +82,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private final List<Runnable> afterRead = new ArrayList<>();
 
     /**
-     * The limit on request memory that {@link #waitingBytes} counts against. The bytes must be
-     * released where they were charged, but {@code meter.budget()} switches to another limit once
-     * the caller is authenticated. So this field remembers the limit.
+     * The memory budget to which this stream's queued requests ({@link #waitingBytes}) were
+     * charged. Those bytes must be released to the same budget. The budget is saved here because
+     * {@code meter.budget()} returns a different budget once the caller is authenticated.
      */
     private RequestBudget budget = meter.budget();
 
@@ -149,9 +149,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Handles queued frames, up to {@link #BYTES_PER_TASK} bytes, and reads the next request once
-     * the queue is empty. Does nothing while the client is not reading responses, because handling
-     * any frame can produce yet another response.
+     * Handles up to {@link #BYTES_PER_TASK} bytes of queued frames (the client's messages for
+     * individual calls). Once the queue is empty, asks gRPC for the next request. Pauses while the
+     * client is not reading responses, so that responses do not pile up.
      */
     private void proceed() {
         if (isClosed || isHandlingDue || refusal.isPresent()) return;
@@ -176,8 +176,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Calls {@link #proceed} again after the event loop has polled its sockets. A timer achieves
-     * that, because Netty runs a scheduled task only after such a poll.
+     * Calls {@link #proceed} again after the event loop has polled its sockets. The call is
+     * scheduled with a tiny delay, because Netty polls the sockets before it runs scheduled tasks.
      */
     private void proceedAfterSockets() {
         isHandlingDue = true;
@@ -219,8 +219,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private void open(long id, PipelineRequestFrame.Open fields) {
         var metadata = new Metadata();
         metadata.merge(headers);
-        // // Add this multiplexed call's own headers after the stream's headers. The call's values
-        // then win, because gRPC's Metadata.get returns the last value of a repeated header.
+        // Add this multiplexed call's own headers after the stream's headers, so that the call's
+        // headers take precedence: gRPC's Metadata.get returns the last value of a repeated header.
         if (fields.getGroup() != 0)
             metadata.put(GroupHeader.KEY, Integer.toUnsignedString(fields.getGroup()));
         if (fields.getRedirect()) RedirectHeader.addTo(metadata);
@@ -240,17 +240,18 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
      * Sends the final status of one multiplexed call. All calls on the stream share one credential,
      * so an {@code UNAUTHENTICATED} status ends the whole stream.
      *
-     * @param complete runs later, once the client has read the call's results. Until then the
-     *     results count toward the user's limits, as they would for an ordinary gRPC call
+     * @param complete the call's completion callback. It is delayed until the client has read the
+     *     call's results, so that unread results count toward the user's limits, as they do for an
+     *     ordinary gRPC call
      */
     void ended(long id, Status status, Metadata trailers, Runnable complete) {
         open.remove(id);
         afterRead.add(complete);
         var rpc = StatusProto.fromStatusAndTrailers(status, trailers);
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
-            // Announce the end of the stream in the same response as this status, because the
-            // client retries at once. Otherwise the client would retry on this stream, be refused
-            // again, and take that second refusal as final.
+            // Tell the client that the stream is ending, in the same response as the
+            // UNAUTHENTICATED status. The client retries a refused call at once. Without this
+            // notice, the client would retry on this same stream, be refused again, and give up.
             response.setIsEnding(true);
             loop.execute(() -> endWith(status.asRuntimeException(trailers)));
         }
@@ -301,9 +302,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Ends the stream with an error. Queued batches of operations that the service has not received
-     * yet are dropped. Each call on the stream first answers its batches in progress, and then ends
-     * with this error.
+     * Ends the stream with an error. Batches of operations that are still queued are dropped. Each
+     * call on the stream finishes and answers the batches that are already running, and then fails
+     * with the given error.
      */
     void endWith(StatusRuntimeException why) {
         if (isClosed || refusal.isPresent()) return;

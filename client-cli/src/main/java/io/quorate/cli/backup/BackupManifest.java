@@ -24,15 +24,15 @@ import java.util.zip.CRC32C;
  * cluster's data; each restore or failover begins a new history. The manifest is stored beside the
  * backup as plain text, even if the backup is encrypted.
  *
- * @param sequence the backup's sequence number: one more than the highest at the destination when
- *     the backup began
+ * @param sequence this backup's number. The backups at one destination are numbered in order: a new
+ *     backup gets the highest existing number plus one
  * @param firstSequence the sequence number of this history's first backup at the destination, even
  *     if that backup has been deleted since
- * @param revision the backup's revision in the first consensus group
+ * @param revision the backup's revision in consensus group 1, which stores the default keyspace
  * @param lineage the cluster's histories, oldest first; empty before cluster version 10
  * @param revisions the revisions of the other groups in the backup, by group number
- * @param forks the earlier backups of this history that have writes which this backup lacks,
- *     because the cluster's disks were rolled back in between
+ * @param forks the earlier backups of this history that contain writes which the cluster later
+ *     lost, because its disks were reverted to an older state
  */
 record BackupManifest(
         long sequence,
@@ -100,9 +100,9 @@ record BackupManifest(
     }
 
     /**
-     * Whether two backups come from the same history (timeline). Old releases gave histories no id,
-     * and such histories can be told apart only by their cluster ids. So the cluster ids must match
-     * too.
+     * Whether two backups come from the same history, which is the timeline that a restore or
+     * failover begins. The cluster ids are compared as well as the history ids, because histories
+     * from old releases have no id.
      */
     boolean isOfSameHistory(BackupManifest other) {
         return clusterId == other.clusterId && history().equals(other.history());
@@ -114,8 +114,9 @@ record BackupManifest(
     }
 
     /**
-     * The index of this backup's history (timeline) in {@code other}, which lists a cluster's
-     * histories. Empty if this backup's history is not in the list, or has no id.
+     * Finds this backup's history (the timeline that a restore or failover begins) in the given
+     * list of a cluster's histories, and returns its index. Empty if the history is not in the
+     * list, or has no id.
      */
     OptionalInt positionIn(List<History> other) {
         if (!hasId()) return OptionalInt.empty();

@@ -187,9 +187,9 @@ public final class GlobalOptions {
     }
 
     /**
-     * Applies a kvctl context, the saved settings for one cluster, if the command uses a cluster.
-     * Command-line options override any context. Environment variables override the default
-     * context, but not a context that the user has selected by name.
+     * Applies a kvctl context (the saved settings for one cluster), if the command connects to a
+     * cluster. The order of precedence, highest first, is: command-line options, a context that the
+     * user selected by name, environment variables, and the default context.
      */
     public void enterContext(ParseResult parsed, Streams streams) {
         List<CommandLine> commands = parsed.asCommandLineList();
@@ -203,9 +203,9 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        // If a user certificate is the only login on the command line, ignore passwords and API
-        // keys from the environment or kvctl's contexts file. The server would use such a password
-        // or key instead of the certificate.
+        // Given both a client certificate and a password or API key, the server ignores the
+        // certificate. So if the command line gives only a user's certificate, do not send a
+        // password or API key from the environment or from kvctl's saved contexts.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)
@@ -305,8 +305,9 @@ public final class GlobalOptions {
     /**
      * The timeout, keyspace and consistency level of a command's requests.
      *
-     * @param used the options that the command uses. A consistency option that is not among them is
-     *     ignored, because it may come from an environment variable meant for other commands
+     * @param used the shared options that this command supports. An unsupported consistency option,
+     *     such as {@code --revision}, is ignored, because its value can come from an environment
+     *     variable that is meant for other commands
      * @throws IllegalArgumentException if the options are invalid
      */
     RequestOptions requestOptions(Set<SharedOption> used) {

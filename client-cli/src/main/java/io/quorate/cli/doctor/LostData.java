@@ -24,9 +24,9 @@ final class LostData {
         List<Finding> findings = new ArrayList<>();
         SortedMap<String, List<GroupState>> byKeyspace = new TreeMap<>();
         for (GroupState group : cluster.groups(group -> !group.isFirst() && group.hasNoCopy())) {
-            // Report the group as lost only if all members that should hold a replica of it are up.
-            // If such a member is down, the doctor instead advises starting that member, or
-            // replacing it if it is gone for good.
+            // A member that is down might still have a replica of this group. So report the group
+            // as lost only if all members that should have a replica are up. Otherwise the doctor
+            // advises starting the member that is down, or replacing it if it is gone for good.
             boolean isFinal =
                     group.holders().stream()
                             .allMatch(id ->
@@ -106,8 +106,9 @@ final class LostData {
     }
 
     /**
-     * The step that recreates lost groups, and refills them with keys exported from removed nodes.
-     * A removed node still serves the eventually consistent reads that the export needs.
+     * The repair step that recreates lost consensus groups, and refills them from nodes that were
+     * removed from the cluster but still have the groups' keys. The keys can be exported because a
+     * removed node still serves eventually consistent reads.
      */
     private static Step copyFromFormerHolders(ClusterView cluster, List<GroupState> groups) {
         var commands = new Commands(cluster);
@@ -136,8 +137,9 @@ final class LostData {
     }
 
     /**
-     * Advice to first start each stopped node whose {@code kvd --inspect} report shows a replica of
-     * a lost group. No step can export keys from a stopped node. Empty if there is no such node.
+     * Text that tells the operator to start the stopped nodes that still have a replica of a lost
+     * group, because keys can be exported only from a running node. These replicas are known from
+     * {@code kvd --inspect} reports. Empty if there is no such node.
      */
     private static String otherCopies(ClusterView cluster, List<GroupState> groups) {
         var text = new StringBuilder();
@@ -156,9 +158,10 @@ final class LostData {
     }
 
     /**
-     * The keyspaces in which a transaction across groups could be left partly applied if the given
-     * groups are lost. Empty if no surviving group shared a transaction with a lost group.
-     * Otherwise returns the keyspaces of those surviving groups and of all lost groups.
+     * The keyspaces in which a transaction could be left half applied, because the transaction
+     * spanned a lost consensus group and a surviving group. The result has the keyspaces of all
+     * such surviving groups and of all the lost groups. Empty if no surviving group shared a
+     * transaction with a lost group.
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
@@ -189,13 +192,12 @@ final class LostData {
     }
 
     /**
-     * The step that puts a leaderless (quorum) keyspace back into service after data loss.
+     * The repair step that puts a leaderless (quorum) keyspace back into service after data loss.
      *
-     * <p>The keyspace can be stuck waiting for a departing replica to hand over its keys. If
-     * disaster recovery has excluded that replica's node from the cluster, the keys never arrive,
-     * and the keyspace waits for as long as the node runs. In that case the step exports the keys
-     * from the node (if possible), stops the node, recovers the keyspace, and imports the exported
-     * keys.
+     * <p>One case needs extra actions. A replica was being moved off a node when a disaster
+     * recovery excluded that node from the cluster. The node can no longer hand over its keys, but
+     * the keyspace waits for them as long as the node runs. The step then exports the keys from the
+     * node (if possible), stops the node, recovers the keyspace, and imports the exported keys.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -20,8 +20,9 @@ record CheckedFile(Path path, KeyspaceFile.Summary summary) {
     }
 
     /**
-     * The name under which the cluster records this file as the source of a restore. It is based on
-     * the content's hash, so a copy of the file can resume the restore.
+     * The id that the cluster records as the source of a restore from this file. The id is derived
+     * from the file's content and not its path, so an interrupted restore can be resumed from a
+     * copy of the file.
      */
     String source() {
         return "file " + summary.hash();

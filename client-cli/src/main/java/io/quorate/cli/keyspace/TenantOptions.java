@@ -44,9 +44,9 @@ final class TenantOptions {
     }
 
     /**
-     * The keyspace that the {@code --owner} user owns now (the user's home), if any. If {@code
-     * --owner} is given, throws when user authentication is off or the caller lacks the root
-     * permission.
+     * The home keyspace of the user named by {@code --owner}: the keyspace that this user already
+     * owns. Empty if the option is absent or the user has no home keyspace. The lookup throws if
+     * authentication is off or the caller lacks the root permission.
      */
     Optional<String> homeOfOwner(KvClient client) {
         return owner.map(user -> client.users().details().homes().get(user))

@@ -122,9 +122,9 @@ public final class IncrCommand extends WriteCommand {
 
     /**
      * A transaction that stores the sum if the key is unchanged, and keeps the key's remaining TTL.
-     * Returns empty if less than one second of the TTL remains. A put cannot set a TTL below one
-     * second, and rounding up would extend the key's life on every increment, so that a busy
-     * counter would never expire.
+     *
+     * <p>Returns empty if the key expires within a second, because a put cannot set so short a TTL.
+     * Rounding the TTL up to one second is not an option: a busy counter would then never expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
         Bytes name = bytes(key);

@@ -95,11 +95,12 @@ abstract class MemberChangeCommand extends Subcommand {
     }
 
     /**
-     * Instructions for starting the new nodes, with one kvd command line for each node. Empty if
-     * the cluster's status cannot be read, for example after Ctrl-C; the membership change still
-     * goes ahead.
+     * Instructions for starting the new nodes, with one kvd command line for each node. Returns an
+     * empty string if the cluster's status cannot be read, for example after Ctrl-C, so that
+     * missing instructions do not fail the membership change.
      *
-     * @param site selects the site of the new nodes, if the cluster has sites
+     * @param site picks the new nodes' site from among the cluster's primary and standby sites, if
+     *     the cluster has any
      */
     final String joinCommands(
             KvClient client, Map<String, String> addresses, Predicate<Standby.Site> site) {

@@ -176,8 +176,9 @@ public final class ErrorMessages {
     }
 
     /**
-     * Advice on what to check after an unknown outcome. For a write of a key, reading the key is
-     * not advised, because the write may still take effect after that read.
+     * Tells the user what to check when it is unknown whether a command took effect. After a write
+     * to a key, the advice does not suggest reading the key, because the write can still take
+     * effect after that read.
      */
     private static String adviceAfterUnknown(String verb) {
         String again = " before you try again";

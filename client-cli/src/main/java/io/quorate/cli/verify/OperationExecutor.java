@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Sends operations to a cluster and returns their outcomes. All keys share one prefix and one
- * lease. When the lease ends, the cluster deletes the keys and refuses late puts. Thread-safe.
+ * Sends a consistency test's operations to a cluster, and returns their outcomes. All of the test's
+ * keys share one prefix and one lease. When the lease ends, the cluster deletes the keys, and
+ * refuses any put that arrives afterwards. Thread-safe.
  */
 final class OperationExecutor {
 

@@ -19,19 +19,18 @@ import java.util.function.BooleanSupplier;
  *
  * <ul>
  *   <li>The watch that has been buffering longest continues, so that it can finish its revision and
- *       free its buffer. This watch continues even if its client reads nothing. Its unread
- *       responses then count against the memory budget for responses.
- *   <li>The watches of a consensus group that has buffered little continue, until the node's total
- *       reaches twice the limit.
+ *       free its buffer. This watch continues even if its client is not reading, because a separate
+ *       limit covers the memory of unread responses.
+ *   <li>If the watches of one consensus group have buffered little, they continue until the node as
+ *       a whole has buffered twice the limit.
  * </ul>
  */
 final class PartialRevisions {
 
     /**
-     * The node's limit on buffered events ({@code bytesMax}) divided by this number is each
-     * consensus group's guaranteed share. A group's watches may buffer up to that share even if
-     * other groups have used up the limit. The guarantee ends when the node's total exceeds twice
-     * the limit.
+     * Each consensus group is guaranteed 1/16 of the node's memory limit for buffered watch events.
+     * A group's watches may use that share even if other groups have used up the limit, unless the
+     * node as a whole has buffered more than twice the limit.
      */
     private static final int GUARANTEED_DIVISOR = 16;
 

@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Delays a tenant's large calls while they slow down other tenants. A tenant is a non-default
- * keyspace with its clients. Runs on the event loop.
+ * Protects tenants from a noisy neighbour, by rate-limiting large etcd requests and responses. A
+ * tenant is a non-default keyspace with its clients. Runs on the event loop.
  *
- * <p>At first there is no rate limit. Throttling starts when a call takes much longer than usual,
- * although that call's tenant has no large messages of its own. Each such slow call cuts the rate
- * limit to a fraction of the current throughput, and the limit then grows back. So a node with
- * enough capacity throttles no tenant.
+ * <p>There is no rate limit until a tenant suffers. Suppose that tenant A transfers large messages,
+ * and a call of tenant B, which transfers none, takes much longer than usual. The limit is then set
+ * to a fraction of the node's current throughput of large messages. Each further slow call lowers
+ * the limit again. Between slow calls, the limit grows back.
  *
- * <p>The limit is in bytes of large messages per second, and has the same value for each tenant.
+ * <p>The limit is in bytes of large messages per second. Each tenant may use the full limit.
  */
 final class TenantThrottle {
 
@@ -28,9 +28,9 @@ final class TenantThrottle {
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
 
     /**
-     * When a slow call lowers the rate limit, the new limit is a fraction of the measured
-     * throughput. The throughput is taken to be at least this value, so that one slow call during a
-     * small burst does not throttle tenants hard.
+     * A lower bound on the throughput from which a new rate limit is computed. After a slow call,
+     * the rate limit drops to a fraction of the measured throughput. Without this bound, one slow
+     * call during a small burst of traffic would set a very low limit.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
@@ -65,8 +65,9 @@ final class TenantThrottle {
     private long cutAt;
 
     /**
-     * One second after the last large message of any tenant. If a call started before this time and
-     * was slow, large messages are assumed to be the cause.
+     * The time until which slow calls are blamed on large messages: one second after any tenant's
+     * last large message. A slow call can lower the rate limit only if the call started before this
+     * time.
      */
     private long largeUntil;
 
@@ -158,8 +159,9 @@ final class TenantThrottle {
         }
 
         /**
-         * Charges a request or response to the tenant's rate limit. If the message is large, it
-         * delays the tenant's next call that may be large, such as a range read.
+         * Charges a request or response to the tenant's rate limit. Small messages are free. While
+         * a limit is in force, a large message delays the tenant's next potentially large call,
+         * such as a range read.
          */
         void charge(int bytes) {
             if (bytes < LARGE_BYTES) return;
@@ -174,9 +176,10 @@ final class TenantThrottle {
         }
 
         /**
-         * Records that the tenant transferred a message, without charging it to the rate limit.
-         * This is for messages that the throttle never delays, such as watch events. If they were
-         * charged, they could use up the whole limit and starve the tenant's range reads.
+         * Records that the tenant transferred a message, without charging the message to the rate
+         * limit. Used for messages that the throttle never delays, such as watch events. If watch
+         * events were charged, they could use up the whole limit and starve the tenant's range
+         * reads.
          */
         void moved(int bytes) {
             if (bytes < LARGE_BYTES) return;
@@ -194,9 +197,9 @@ final class TenantThrottle {
             long nanos = now() - startedAt;
             boolean isBesideLarge = startedAt < largeUntil;
             double excess = nanos / Math.max((double) SLOW_NANOS_MIN, SLOW_FACTOR * usualNanos);
-            // Update this tenant's usual latency only if other tenants cannot have delayed the
-            // call. That is the case if they had no large messages, or if they are already
-            // throttled to near the minimum rate.
+            // The usual latency is the baseline for detecting slow calls, so it must not include
+            // delays that other tenants cause. Update it only if the other tenants transferred no
+            // large messages, or are already throttled to near the minimum rate.
             if (!isBesideLarge || rate() < 2 * BYTES_PER_SECOND_MIN)
                 usualNanos += (nanos - usualNanos) / 32;
             // Calls that began before the rate limit was last lowered say nothing about the new

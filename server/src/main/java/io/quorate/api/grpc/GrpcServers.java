@@ -277,8 +277,9 @@ public final class GrpcServers {
     }
 
     /**
-     * Ends the etcd calls that wait for a lock, and waits up to {@code timeout} for their entries
-     * to leave the locks' queues. Call this method before {@link #stop}.
+     * Fails the etcd calls that are waiting for a lock. Then blocks for up to {@code timeout},
+     * until those calls have been removed from the locks' wait queues. Call this method before
+     * {@link #stop}.
      */
     public void endLockWaits(Duration timeout) {
         api.etcd

@@ -93,8 +93,8 @@ public final class HttpGateway {
 
     /**
      * @param pool the executor that translates large messages; must not be the event loop
-     * @param isCatchingUp whether this node is still catching up, during which the etcd API refuses
-     *     clients; may be called on any thread
+     * @param isCatchingUp whether this node is still catching up with the cluster, and therefore
+     *     refuses etcd clients; may be called on any thread
      */
     public HttpGateway(
             LocalClient client,

@@ -64,8 +64,8 @@ public final class AuthService implements AuthGrpc.AsyncService {
     }
 
     /**
-     * Checks the user's password, and issues an auth token. Before the check, this node tries to
-     * catch up with group 1, which stores the accounts, so that it sees recent password changes.
+     * Checks the user's password, and issues an auth token. This node first tries to bring its
+     * replica of the user accounts up to date, so that the check sees recent password changes.
      */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
@@ -135,8 +135,8 @@ public final class AuthService implements AuthGrpc.AsyncService {
     }
 
     /**
-     * Turns authentication on. The caller need not be signed in. That is safe, because the state
-     * machine refuses this request if authentication is already on.
+     * Turns authentication on. The caller need not be signed in, because this request succeeds only
+     * while authentication is off. The state machine enforces that condition.
      */
     @Override
     public void enable(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
