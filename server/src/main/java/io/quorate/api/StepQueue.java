@@ -52,8 +52,10 @@ final class StepQueue {
     }
 
     /**
-     * Runs the steps in a loop rather than recursively: gRPC may deliver a request, which adds
-     * steps, while the step that asked for the request is still running.
+     * Runs the queued steps until the queue is empty or paused. This method can be re-entered: a
+     * step asks gRPC for the next request, gRPC delivers it at once, and the delivery queues more
+     * steps. The nested call then returns and leaves those steps to the outer loop, so the stack
+     * does not grow.
      */
     private void drain() {
         if (isRunning) return;

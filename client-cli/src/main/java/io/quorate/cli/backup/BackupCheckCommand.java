@@ -190,10 +190,11 @@ abstract class BackupCheckCommand extends KvctlCommand {
     }
 
     /**
-     * Checks a backup as a restore with these flags would.
+     * Checks that a backup can be restored, by running a trial restore.
      *
-     * @param file the path from {@link #inPlace} if there is one; otherwise the file to download or
-     *     decrypt the backup into
+     * @param file where kvd reads the backup. For an unencrypted local backup, this is the backup's
+     *     own path. Any other backup is first downloaded or decrypted into this file
+     * @param flags the kvd flags that the real restore will use
      */
     final Checked check(Source source, Path file, Path scratch, List<String> flags)
             throws IOException {
@@ -211,9 +212,11 @@ abstract class BackupCheckCommand extends KvctlCommand {
     }
 
     /**
-     * Downloads or decrypts the backup into {@code file}, if needed. If an unencrypted backup fails
-     * its checksum, returns the error instead of throwing it: kvd should still check that backup,
-     * since the damage may affect only old revisions, which a restore can leave out.
+     * Downloads or decrypts the backup into {@code file}, if needed.
+     *
+     * @return the checksum error, if an unencrypted download does not match its checksum. The error
+     *     is not thrown, because the backup may still be usable: the damage may affect only old
+     *     revisions, which a restore can leave out
      */
     private Optional<BackupError> fetch(Source source, Path file) throws IOException {
         switch (source) {

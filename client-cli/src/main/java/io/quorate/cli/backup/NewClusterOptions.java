@@ -141,9 +141,9 @@ final class NewClusterOptions {
                 initialLearners
                         .map(names -> List.of(names.strip().split("\\s*,\\s*", -1)))
                         .orElseGet(() -> savedLearners(saved, addresses));
-        // A member that is not in the backup needs a site (data center). Give it the site of the
-        // voters that are kept from the backup. Otherwise the new member would form a site of its
-        // own.
+        // A member that is not in the backup has no saved site (data center). Put it in the same
+        // site as the backup's voters that stay in the new cluster. Otherwise the new member would
+        // form a site of its own.
         String primarySite =
                 saved.stream()
                         .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())

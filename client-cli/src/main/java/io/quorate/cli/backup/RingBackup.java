@@ -43,8 +43,8 @@ final class RingBackup {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The timeout for a read from all replicas if some replica has just failed a status request.
-     * The timeout is short because that replica is probably down.
+     * The shortened timeout for reading from all replicas, used when one of them has just failed to
+     * report its status. That replica is probably down, so a long wait would be wasted.
      */
     private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 
@@ -111,9 +111,11 @@ final class RingBackup {
     }
 
     /**
-     * Returns a session token that records all acknowledged writes as seen; empty if too few
-     * replicas answer. A replica move changes how many replicas serve reads, which can make the
-     * read for the token fail. So during a move, the read is retried until the move ends or the
+     * Reads the keyspace, and returns a session token that covers all acknowledged writes; empty if
+     * too few replicas answer.
+     *
+     * <p>The read can fail just because a replica is moving to another node, since a move changes
+     * how many replicas serve reads. In that case the read is retried until the move ends or the
      * timeout expires.
      */
     private Optional<Token> acknowledged(List<Row> members) {
@@ -131,10 +133,11 @@ final class RingBackup {
     }
 
     /**
-     * Reads all keys in a new session, and returns the session token; empty if too few replicas
-     * answer. The token covers every write acknowledged so far with the keyspace's default write
-     * quorum W. If all replicas answered the read, the token also covers the writes that were made
-     * with a smaller quorum.
+     * Reads all keys in a new session, and returns the session token, which records the writes that
+     * the read has seen; empty if too few replicas answer.
+     *
+     * <p>If all replicas answered, the read has seen every acknowledged write. Otherwise it is only
+     * sure to have seen the writes that used at least the keyspace's default write quorum W.
      */
     private Optional<Token> acknowledged(Ring ring, List<Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
@@ -148,8 +151,8 @@ final class RingBackup {
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         Optional<Token> ofAll = readAll(ring.replicas().size(), forAll);
         // If reading all replicas failed, read just enough of them to overlap every write quorum.
-        // Skip that fallback while the keyspace's quorums or replicas are changing: writes made
-        // with the old W may be on fewer replicas.
+        // That is unsafe while the keyspace's quorums or replicas are being changed, because a
+        // write made under the old settings could be on none of the replicas that are read.
         if (ofAll.isPresent() || ring.target().isPresent()) return ofAll;
         return readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout);
     }

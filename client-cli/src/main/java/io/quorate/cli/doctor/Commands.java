@@ -127,8 +127,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * A file name with a timestamp. The timestamp makes the name new even if the operator repeats a
-     * step. That matters because kvctl refuses to overwrite files.
+     * A name for the output file of an advised command, such as an export or a backup. The name has
+     * a timestamp so that the operator can repeat the step: kvctl refuses to overwrite files.
      */
     String file(String keyspace, String ending) {
         return keyspace + "-" + FILE_TIME.format(cluster.facts.time()) + "." + ending;

@@ -180,9 +180,9 @@ final class GroupState {
                 .filter(node -> cluster.takesPart(node) && !node.facts().getFrozen())
                 .isEmpty()) return false;
         GroupReplicaFacts replica = replicas.get(id);
-        // A member that has no replica yet counts as able to vote, because it is about to create
-        // its replica of the new group. A replica whose store failed to open counts too, if a voter
-        // with intact data can repair it with a snapshot.
+        // Two members that cannot vote right now still count, because they soon will be able to:
+        // 1. A member without a replica, which is about to create its replica of a new group.
+        // 2. A member whose database failed to open, if a voter with intact data can repair it.
         return replica == null
                 || (replica.getGroup().getRole() != Role.MENDING
                         && (!replica.getUnopened() || hasIntactVoter()));
@@ -230,8 +230,9 @@ final class GroupState {
     }
 
     /**
-     * The nodes that were removed from the cluster but can still serve this group's keys, most
-     * up-to-date log first. Empty unless all current members have lost the group's data.
+     * Nodes from which this group's keys can still be rescued, after all current members have lost
+     * the group's data. These nodes were removed from the cluster but still have a replica. The
+     * node with the most up-to-date log comes first. Empty if a current member still has the data.
      */
     List<Node> formerHolders() {
         if (isFirst() || !hasNoCopy() || location.getDeleting()) return List.of();
@@ -295,9 +296,10 @@ final class GroupState {
     }
 
     /**
-     * Whether some voter has an intact replica, and so can repair a replica whose store failed to
-     * open. An intact non-voter is not enough. The broken replica requests a snapshot only from
-     * nodes that contact it, and the only such contact is a vote request from a voter.
+     * Whether some voter has an intact replica. Such a voter is needed to repair a replica whose
+     * database failed to open. The broken replica asks for a snapshot only from a node that
+     * contacts it. While the group has no leader, only voters contact it, with their vote requests.
+     * So an intact non-voter cannot help.
      */
     private boolean hasIntactVoter() {
         return !hasNoCopy()

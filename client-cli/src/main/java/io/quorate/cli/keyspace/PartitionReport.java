@@ -27,8 +27,9 @@ record PartitionReport(List<Row> rows) {
     private static final int FACTOR = 3;
 
     /**
-     * A partition with fewer bytes than this is never reported as too large, because such small
-     * numbers vary widely by chance. {@link #WRITES_MIN} is the same threshold for the write rate.
+     * A partition with fewer bytes than this is never reported as too large, because the sizes of
+     * small partitions vary widely by chance. {@link #WRITES_MIN} is the corresponding minimum for
+     * a partition's write rate.
      */
     private static final long BYTES_MIN = 1 << 20;
 

@@ -41,9 +41,10 @@ import java.util.Optional;
 public final class StatusCommand extends Subcommand {
 
     /**
-     * The highest value printed in the JSON field {@code cluster_version}. Consensus groups can be
-     * created from cluster version 3 on, and existing scripts wait until the field equals exactly
-     * 3. So the field stays at 3 in later versions, and {@code feature_level} has the real version.
+     * The cap on the JSON field {@code cluster_version}. Existing scripts wait until that field is
+     * exactly 3, the first cluster version in which consensus groups can be created. To keep those
+     * scripts working, later versions also print 3. The field {@code feature_level} has the real
+     * version.
      */
     private static final int VERSION_WITH_GROUPS = 3;
 

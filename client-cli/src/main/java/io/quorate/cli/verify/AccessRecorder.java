@@ -49,8 +49,11 @@ final class AccessRecorder {
     }
 
     /**
-     * Runs a write with write quorum {@code w}, and records the write for the checkers. A write
-     * that definitely had no effect is not recorded. {@link Access} describes the other parameters.
+     * Runs a write, and records it for the consistency checkers. A write that definitely had no
+     * effect is not recorded. {@link Access} describes the recorded parameters.
+     *
+     * @param w the write quorum that the write uses
+     * @param call sends the write
      */
     Header write(
             Kind kind,

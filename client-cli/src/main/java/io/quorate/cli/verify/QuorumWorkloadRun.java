@@ -28,16 +28,16 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Creates three quorum (Dynamo-style) keyspaces: one that keeps concurrent values (siblings), one
- * of counters and one of sets. Runs clients against them, checks the history, and deletes the
- * keyspaces.
+ * A consistency test of quorum (Dynamo-style) keyspaces. Creates three of them: one that keeps
+ * concurrent values (siblings), one of counters and one of sets. Then runs clients against them,
+ * checks the recorded operations, and deletes the keyspaces.
  */
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     /**
-     * The workload uses a sliding window of keys. Each time this many operations have been
-     * recorded, it stops using its oldest key and starts using a new key. That limits the number of
-     * operations to check per key.
+     * How many operations are recorded, across all keys, before the workload retires its oldest key
+     * and starts using a new key. Retiring keys limits the number of operations that the checkers
+     * must analyze for each key.
      */
     private static final int OPERATIONS_PER_KEY = 100;
 
@@ -179,9 +179,9 @@ public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
     }
 
     /**
-     * The keys and values that one member stores; empty if the member does not answer. The read
-     * uses eventual consistency, so that it goes only to that member's replica. At any other level,
-     * the client library would route the read to the member that handled the client's last write.
+     * The keys and values that one member stores; empty if the member does not answer. Reads with
+     * eventual consistency, so that this member's own replica answers. At any other level, the
+     * client library would send the read to whichever member handled the client's last write.
      */
     private static Optional<Map<String, List<String>>> contentOf(KvClient member) {
         try {

@@ -10,9 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the response to a keyspace deletion until the keyspace's name can be reused. This is
- * needed for a keyspace with its own consensus group: the name stays taken until group 1 (the
- * metadata group) has removed that group from its list of groups. Runs on the event loop.
+ * Delays the response to a keyspace deletion until the keyspace's name can be reused. The delay is
+ * needed if the keyspace has its own consensus group. The name then stays taken until that group
+ * has been removed from the cluster's metadata, which is a separate, later step. Runs on the event
+ * loop.
  */
 final class NameRelease {
 

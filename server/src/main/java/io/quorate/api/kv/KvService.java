@@ -123,8 +123,10 @@ public final class KvService implements KvGrpc.AsyncService {
     }
 
     /**
-     * Looks up the id of the request's keyspace, builds the command for that id, and has the {@link
-     * WriteSubmitter} post the command to the replica's mailbox.
+     * Submits a write to this node's replica, after resolving the name of the request's keyspace to
+     * an id.
+     *
+     * @param toWrite builds the write, given the keyspace's id
      */
     private <T> void write(
             RequestContext context,

@@ -33,11 +33,15 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     /**
-     * Whether reading this get's key can be postponed until there is memory for the response. A
-     * read at a past revision cannot be postponed, because it runs in a thread pool that does not
-     * know how much memory is left. A bounded-staleness read cannot be postponed either. The
-     * replica checks its staleness only once for each read, and a delay would make that check out
-     * of date.
+     * Whether this get can be postponed until there is memory for its response. Two kinds of get
+     * cannot be postponed:
+     *
+     * <ul>
+     *   <li>A get at a past revision, because it runs in a thread pool that does not know how much
+     *       memory is left.
+     *   <li>A bounded-staleness get, because staleness is checked only once. After a delay, the
+     *       data could be staler than the bound allows.
+     * </ul>
      */
     boolean mayBeHeld() {
         return request.level() instanceof ReadLevel.Current

@@ -40,8 +40,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Serves one range read, page by page, as fast as the client reads the pages. Whenever the client
  * is ready, a task in the thread pool reads and sends more. At most one such task runs at a time,
- * and no thread waits for the client. If the client stalls for long, the pager closes its view
- * (snapshot) of the store, and opens a new one when the client resumes.
+ * and no thread waits for the client. If the client stalls for long, the pager closes its snapshot
+ * of the store, and opens a new snapshot when the client resumes.
  */
 final class RangePager {
 
@@ -69,8 +69,9 @@ final class RangePager {
     private final Bytes end;
 
     /**
-     * If nonzero, this read returns only one page, of this size in bytes. Single pages are used by
-     * a range read that spans partitions, which fetches pages from each partition and merges them.
+     * If nonzero, this read returns only one page, and this is the page's size limit in bytes. A
+     * range read that spans partitions fetches such single pages from each partition, and merges
+     * them.
      */
     private final int bytesMax;
 
@@ -264,9 +265,9 @@ final class RangePager {
     }
 
     /**
-     * Frees memory while the client is not reading. The cursor of an unsorted range is closed at
-     * once. After a long wait, or if the node has too many store snapshots open, any range closes
-     * both its cursor and its snapshot.
+     * Frees memory while the client is not reading. Closes the cursor at once, unless the client
+     * asked for sorted results. If the client has stalled for long, or the node has too many store
+     * snapshots open, closes both the cursor and this read's snapshot, sorted or not.
      */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;
@@ -338,8 +339,9 @@ final class RangePager {
     }
 
     /**
-     * Drops a value that is larger than the requested page size, and flags the omission. Such a
-     * value can only be the first and only entry of its page.
+     * If a single value is larger than the requested page size, removes the value from the page and
+     * sets the page's {@code value_omitted} flag. Only pages with one entry need checking, because
+     * such a large value always gets a page to itself.
      */
     private void omitLargeValue(RangeResponse.Builder page) {
         if (page.getKvsCount() == 1 && page.getKvs(0).getValue().size() > bytesMax)

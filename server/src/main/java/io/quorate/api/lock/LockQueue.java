@@ -21,10 +21,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * The queue of a lock or an election. Each entry ("place") is a key NAME/LEASE, as in etcd: NAME is
- * the lock's name, and LEASE is a lease id in lower-case hexadecimal. Entries are ordered by create
- * revision. A key counts as an entry only if it is attached to the lease in its name. A key with a
- * further slash after NAME/ belongs to another lock.
+ * The queue of clients that hold or wait for a lock or an election. As in etcd, each entry is a key
+ * NAME/LEASE, where NAME is the lock's name and LEASE is the client's lease id in lower-case
+ * hexadecimal. Entries are ordered by create revision.
+ *
+ * <p>Other keys with the same prefix are ignored: a key that is not attached to the lease that it
+ * names, and a key such as NAME/x/LEASE, which belongs to the lock "NAME/x".
  */
 record LockQueue(int keyspace, Bytes name) {
 
@@ -148,9 +150,10 @@ record LockQueue(int keyspace, Bytes name) {
     }
 
     /**
-     * Among the queue entries that {@code wanted} accepts, finds the one that {@code isBetter}
-     * prefers. Given the create revisions of two entries, {@code isBetter} says whether to prefer
-     * the first.
+     * Scans the queue for the best entry, such as the oldest or the newest.
+     *
+     * @param wanted selects the entries to consider
+     * @param isBetter given the create revisions of two entries, whether the first entry is better
      */
     private Optional<KeyVersion> best(
             KeyValueView view, Predicate<KeyVersion> wanted, BiPredicate<Long, Long> isBetter) {

@@ -28,11 +28,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * One lock or campaign call. The call adds an entry to the lock's queue, and waits until that entry
- * is first. Each call watches only the entry just ahead of its own, so only one call wakes when a
- * client leaves the queue. If the client cancels the call, the entry stays until its lease ends,
- * and the client may call again. A waiting call costs one watch, so the limit on watches is also
- * the limit on waiting calls.
+ * One call that waits for a lock, or campaigns in an election. The call adds an entry to the lock's
+ * queue, and waits until that entry is first. If the client cancels the call, the entry stays until
+ * its lease ends, so the client can call again and keep its place.
+ *
+ * <p>Each call watches only the entry just ahead of its own, so a client that leaves the queue
+ * wakes only one call. These watches count toward the limit on watches, which therefore also limits
+ * the number of waiting calls.
  *
  * <p>Runs on the event loop, except for the reads of the queue.
  */
@@ -58,8 +60,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private long createRevision;
 
     /**
-     * The mod revision of the queue entry at the time when this call added or found the entry. The
-     * value is 0 if this call only resumes waiting for an entry that an earlier call added.
+     * The mod revision of this call's key in the lock's queue, as of the call's attempt to add that
+     * key. 0 if the call made no such attempt, because it only resumes the wait of an earlier call.
      */
     private long modRevision;
 

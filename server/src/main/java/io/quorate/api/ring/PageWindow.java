@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 final class PageWindow {
 
     /**
-     * The limit on the estimated bytes of the pages being fetched. At the limit, further range
-     * reads wait. Even if three replicas each send this many bytes, the total fits within the
-     * node's memory limit for requests.
+     * Further page reads wait once the pages being fetched are estimated to total this many bytes.
+     * A page can arrive from several replicas, so the limit is low enough that three copies of
+     * every page fit within the node's memory limit for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 
@@ -45,8 +45,9 @@ final class PageWindow {
     }
 
     /**
-     * Starts queued page reads until the estimated bytes in flight reach {@link #BYTES_MAX}. A
-     * nested call, from a read that ends immediately, does nothing.
+     * Starts queued page reads until the estimated bytes in flight reach {@link #BYTES_MAX}. A read
+     * that ends immediately calls this method again from inside the loop. That nested call does
+     * nothing, and the outer loop continues.
      */
     private void admit() {
         if (isAdmitting) return;

@@ -82,9 +82,9 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * Builds the read that must complete before the watch opens. On a lagging node, the read waits
-     * until the node has applied the revision just before the watch's start revision, or has
-     * learned that no such revision exists.
+     * Builds a read whose completion signals that the watch can open. If the watch starts at a
+     * revision R above 1, the read waits until this node has applied revision R - 1, or has learned
+     * that R - 1 does not exist yet.
      */
     private ReplicaInput.Request opening(ReadLevel now, ReadCallback callback) {
         long from = request.getFromRevision();
@@ -107,9 +107,10 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // Refuse a start revision that could date from an earlier, deleted keyspace of the same
-        // name. There are two exceptions. Revision 1 asks for all changes of the current keyspace,
-        // so it is allowed. A compacted revision is refused later, by WatchHub.
+        // If the keyspace was deleted and then created again under the same name, the start
+        // revision could belong to the old keyspace. Refuse such a revision. Revision 1 is exempt,
+        // because it means "all changes of the current keyspace". A compacted revision is not
+        // checked here, because WatchHub refuses it later.
         long from = request.getFromRevision();
         boolean isOfDeleted =
                 from > 1

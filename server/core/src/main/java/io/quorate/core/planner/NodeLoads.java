@@ -76,10 +76,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A move of a leaderless keyspace's replica stalls while any node that holds the keyspace
-        // is down or removed. Do not count a stalled move toward MOVES_MAX, the limit on concurrent
-        // moves per node. Otherwise the stalled move could block the moves that rebuild the absent
-        // node's other replicas.
+        // While any node that holds this leaderless keyspace is down or removed, moves of the
+        // keyspace's replicas are stalled. Do not count a stalled move toward the limit on
+        // concurrent moves per node (MOVES_MAX). It would take up a slot that is needed to replace
+        // the absent node's replicas of other keyspaces.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);
@@ -163,9 +163,11 @@ public final class NodeLoads {
     }
 
     /**
-     * Why a node cannot take a replica of a ring (leaderless keyspace) of {@code bytes} bytes;
-     * empty if it can. The node's limit on stores is not checked, because every node already has a
-     * store for each ring, even if it holds no replica.
+     * Why a node cannot take a replica of a leaderless keyspace; empty if it can. The limit on
+     * databases per node is not checked. The replica needs no new database, because every node
+     * already has one for each leaderless keyspace.
+     *
+     * @param bytes the size of the replica
      */
     public Optional<String> whyNoRing(NodeId node, long bytes) {
         NodeState state = cluster.nodes().get(node);
