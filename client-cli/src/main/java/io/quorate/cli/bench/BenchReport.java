@@ -6,10 +6,11 @@ import java.util.SortedMap;
 import java.util.function.ObjDoubleConsumer;
 
 /**
- * The result of a measurement that took {@code nanos}.
+ * The result of a benchmark run.
  *
- * @param latencies of the requests that succeeded, in nanoseconds
- * @param errors how many requests failed, by kind
+ * @param nanos how long the measurement took
+ * @param latencies the latencies of the requests that succeeded, in nanoseconds
+ * @param errors how many requests failed, by kind of error
  */
 public record BenchReport(long nanos, Histogram latencies, SortedMap<String, Long> errors) {
 

@@ -19,9 +19,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The child process that runs under a lock, and all its descendants. Each inherits the lock's
- * fencing token in an environment variable. kvctl searches for that token to find descendants whose
- * parent has exited. The processes stay in the terminal's process group, so they can read input and
+ * The child process that kvctl runs while holding a lock, and all the child's descendants. Every
+ * such process inherits the lock's fencing token in an environment variable. To find a descendant
+ * whose parent has exited, kvctl searches the environments of all processes for that token. The
+ * child and its descendants stay in the terminal's process group, so they can read input and
  * receive Ctrl-C.
  */
 final class ChildProcess {

@@ -57,12 +57,13 @@ final class Promotions {
     }
 
     /**
-     * Runs {@code call} to test whether a member still accepts the client's auth token. Returns
-     * false if the token is rejected, and throws any other error.
+     * Tests whether a member still accepts the client's auth token, by running {@code call} against
+     * that member. Returns false if the member answers {@code NOT_CONFIRMED}, which means here that
+     * the member cannot verify the token. Rethrows any other error.
      *
-     * <p>The test is needed because a token issued while the cluster had no leader is valid only
-     * until the issuing member restarts. Once that member has restarted, retrying with the token is
-     * pointless.
+     * <p>A token that was issued while the cluster had no leader becomes invalid when the issuing
+     * member restarts. Members restart during a disaster recovery, so kvctl makes this test before
+     * retrying a failed disaster recovery.
      */
     static boolean acceptsToken(Runnable call) {
         try {

@@ -36,9 +36,9 @@ import java.util.stream.IntStream;
 
 /**
  * A workload whose clients write, read and list the keys of a partitioned keyspace, while a watch
- * follows the changes. The operations on each partition are recorded as a separate history, which
- * the checkers verify on its own. A range read spans all partitions, so it is recorded in every
- * history. Thread-safe.
+ * follows the changes. Operations and their results are recorded separately for each partition, and
+ * the consistency checkers verify each partition's record independently. A range read spans all
+ * partitions, so it appears in every partition's record. Thread-safe.
  */
 public final class PartitionWorkload implements AutoCloseable {
 
@@ -75,9 +75,10 @@ public final class PartitionWorkload implements AutoCloseable {
     }
 
     /**
-     * Creates a workload client, and returns a task that runs one operation of that client per
-     * call. A single thread must call the task in a loop. {@code number} identifies the client, and
-     * must be positive.
+     * Creates a workload client, as a task for one thread to run in a loop. Each run of the task
+     * performs one operation.
+     *
+     * @param number identifies the client; must be positive
      */
     public Runnable newClient(int number, SplittableRandom random) {
         return new Client(number, random)::step;

@@ -24,8 +24,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Changes keys through the public API, at the leader. It retries a write only if the last attempt
- * surely did nothing, so no write is done twice. Any thread may use it.
+ * Writes and deletes keys for the web console, through Quorate's public API, which forwards writes
+ * to the leader. A write is retried only if the previous attempt certainly had no effect, so no
+ * write is applied twice. Thread-safe.
  */
 public record InternalKeyWriter(InternalClient client) {
 

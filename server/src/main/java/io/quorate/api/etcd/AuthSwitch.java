@@ -22,10 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * etcd's calls to enable, disable and use authentication. In etcd, anybody can set up users while
- * authentication is off, but Quorate has users only while it is on. So the first call that sets up
- * a user or role turns authentication on in "open mode". In that mode anonymous callers have the
- * role root, and etcd's clients are told that authentication is off. Runs on the event loop.
+ * Serves etcd's calls that enable or disable authentication, report its status, or sign a user in.
+ * Runs on the event loop.
+ *
+ * <p>etcd lets anybody set up users while authentication is off, but Quorate can store users only
+ * while authentication is on. To imitate etcd, the first call that sets up a user or role turns
+ * Quorate's authentication on in "open mode". In open mode, anonymous callers have the root role,
+ * and etcd clients are told that authentication is off.
  */
 final class AuthSwitch {
 
@@ -45,10 +48,12 @@ final class AuthSwitch {
     }
 
     /**
-     * Prepares for a change of users or roles, and completes when the change can be attempted. Such
-     * a change needs authentication to be on. If it is off, this method turns it on in open mode,
-     * where anonymous callers have the role root. Authentication stays off if {@code canSucceed}
-     * says that the change would fail anyway.
+     * Turns authentication on if it is off, because users and roles can be changed only while it is
+     * on. Uses "open mode", in which anonymous callers have the root role. Completes when the
+     * caller can attempt its change of a user or role.
+     *
+     * @param canSucceed tests whether the caller's change could succeed. If not, this method leaves
+     *     authentication as it is
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.waits().caughtUp().thenCompose(_ -> open(call, canSucceed));
@@ -113,9 +118,9 @@ final class AuthSwitch {
     }
 
     /**
-     * Whether the user root could sign in once authentication is on. Either root must have a
-     * password, or the caller must have a client certificate. Such a caller is assumed to be able
-     * to get a certificate for root too.
+     * Whether the user root could sign in once authentication is on. True if root exists and has a
+     * password. Also true if root exists and the caller has presented a client certificate, because
+     * such a caller can presumably get a certificate for root too.
      */
     private static boolean canRootSignIn(EtcdCall call) {
         return accounts(call)

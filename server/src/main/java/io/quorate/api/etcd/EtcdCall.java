@@ -33,9 +33,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * One call of an etcd client. It is served by in-process ("inner") calls to Quorate's API, which go
- * through the {@link Dispatcher} and are canceled if the client leaves. Runs on the event loop, and
- * completes its futures there.
+ * One call from an etcd client. This node serves the etcd call by making in-process calls to
+ * Quorate's API, called "inner calls". Inner calls go through the {@link Dispatcher}, and are
+ * canceled if the client leaves. Runs on the event loop, and completes its futures there.
  */
 final class EtcdCall {
 
@@ -230,10 +230,10 @@ final class EtcdCall {
     }
 
     /**
-     * Like {@link #ask}, for a request that only reads.
+     * Makes a unary call that only reads, and retries after a transient failure.
      *
-     * @param isLocal whether the next attempt reads from this member's own replica, without asking
-     *     the leader: see {@link ReadLevel#IS_LOCAL}
+     * @param isLocal checked before each attempt. If true, the attempt reads from this member's own
+     *     replica without asking the leader: see {@link ReadLevel#IS_LOCAL}
      */
     <Q, A> CompletableFuture<A> ask(
             MethodDescriptor<Q, A> method, Q request, BooleanSupplier isLocal) {

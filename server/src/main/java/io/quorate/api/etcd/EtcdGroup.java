@@ -37,8 +37,9 @@ public final class EtcdGroup {
             LongSupplier leaderlessNanos) {}
 
     /**
-     * An election is assumed to take at least this long, however short the election timeout is.
-     * With a short timeout, disk latency decides how long an election takes.
+     * The lower bound on {@link #electionNanos()}, the estimate of how long an election can take.
+     * The bound is needed because disk latency slows an election down even if the election timeout
+     * is very short.
      */
     private static final long ELECTION_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
@@ -49,8 +50,9 @@ public final class EtcdGroup {
     final ViewReads reads;
 
     /**
-     * Lets calls wait until this replica has caught up with the group's leader, by making a
-     * linearizable read. Calls that wait at the same time share one such read.
+     * Lets calls wait until this replica has caught up with the group's leader. Catching up takes a
+     * linearizable read, which calls that wait at the same time share. Despite its name, {@link
+     * RightsSync} works for any group, and not only for the group that stores users' rights.
      */
     final RightsSync sync;
 
@@ -124,20 +126,24 @@ public final class EtcdGroup {
     /**
      * Whether this node seems cut off from the network: it is not the leader, and has heard from no
      * other member for 1.25 times {@link #electionNanos()}. Members ping each other once a second,
-     * so such silence is abnormal. Unlike {@link #hasLostLeader}, this check is not triggered by an
-     * election, and not delayed by a busy machine.
+     * so such silence is abnormal.
+     *
+     * <p>{@link #hasLostLeader} is a less reliable sign of being cut off: a long election also
+     * makes that method return true, and a busy machine can make it react late. Neither affects
+     * this check.
      */
     boolean isCutOff() {
         return membership.silenceNanos().getAsLong() >= electionNanos * 5 / 4 && !engine.leads();
     }
 
     /**
-     * The error for a call while this replica has no leader. At first, the error is retryable and
-     * sends the client to another member. The error becomes "no leader" only once the leader has
-     * been missing for so long that watches fail too.
+     * The error for a call that this replica cannot serve because the replica has no leader. For
+     * the first few seconds without a leader, the error makes the client retry at another member.
+     * After {@link WatchLimits#leaderlessNanos()}, when watches fail too, the error is etcd's "no
+     * leader".
      *
-     * <p>Reporting "no leader" earlier could make clients lose their leases. If an application sets
-     * the require-leader header, etcd's Go client stops renewing leases on that error.
+     * <p>The "no leader" error is delayed to protect leases: etcd's Go client stops renewing its
+     * leases on that error, if the application has set the require-leader header.
      */
     StatusRuntimeException leaderlessError() {
         return leaderlessNanos() < WatchLimits.defaults().leaderlessNanos()

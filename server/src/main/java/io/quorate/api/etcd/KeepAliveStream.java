@@ -12,8 +12,9 @@ import java.util.concurrent.Future;
 final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest> {
 
     /**
-     * The limit on concurrent renewals per stream. A client renews all its leases on one stream, so
-     * many renewals must be in flight at once to be committed in one batch.
+     * The most renewals that one stream may have in flight. The limit is high because a client
+     * renews all its leases on one stream, and renewals can be committed as one batch only if they
+     * are in flight together.
      */
     private static final int IN_FLIGHT_MAX = 128;
 

@@ -36,9 +36,10 @@ final class RenewalStreams {
     static final long CHECK_MILLIS = 50;
 
     /**
-     * The fraction of a lease's TTL for which a renewal may go unanswered. The stream is then
-     * closed. The fraction must leave time to renew elsewhere: a client renews only after a third
-     * of the TTL, and needs up to another second for its timers and for opening a new stream.
+     * The fraction of a lease's TTL for which a renewal may go unanswered before the stream is
+     * closed. The lease must still have time left for a renewal at another member. A third of the
+     * TTL has already passed when a client sends a renewal, and the client needs up to a second
+     * more to react and open a new stream.
      */
     private static final double UNANSWERED_SHARE_MAX = 0.4;
 
@@ -125,14 +126,17 @@ final class RenewalStreams {
         /**
          * How long a renewal may go unanswered before the stream is closed.
          *
-         * <p>The limit is short if a network partition is likely: this node seems cut off, or the
-         * metadata group (group 1) has lost its leader. That group has the shortest timeouts, so it
-         * notices a partition first. Even then the limit is not zero, because the group that stores
-         * the lease may still work.
+         * <p>The limit is short if a network partition is likely, that is, if this node seems cut
+         * off or the metadata group (group 1) has lost its leader. The metadata group has the
+         * shortest timeouts, so it notices a network partition first. The short limit is still
+         * above zero, because the lease may be stored in another group that still works.
          *
-         * <p>Otherwise the limit is a fraction of the lease's TTL, but at least two election
-         * timeouts. Until a TTL is known, only a forwarded stream has a limit, because the member
-         * to which this node forwards could hang.
+         * <p>Otherwise the limit is a fraction of the shortest lease TTL on the stream, but at
+         * least twice the time that an election can take.
+         *
+         * <p>The TTL is unknown until the first successful renewal. Until then, a stream that this
+         * node serves itself has no limit. A stream that this node forwards is limited to twice the
+         * time that an election can take, because the other member could hang.
          */
         private long unansweredNanosMax() {
             if (first.isCutOff()) return first.electionNanos() / 10;
@@ -181,8 +185,10 @@ final class RenewalStreams {
         }
 
         /**
-         * Uses {@code start} to start the handler that serves or forwards this keep-alive stream.
-         * Returns the listener for the client's requests.
+         * Starts the handler that serves or forwards this keep-alive stream. Returns a listener
+         * that counts the client's renewal requests and passes them to the handler.
+         *
+         * @param start starts the handler on the given call, and returns the handler's listener
          */
         ServerCall.Listener<Q> start(Function<ServerCall<Q, A>, ServerCall.Listener<Q>> start) {
             handler = start.apply(this);

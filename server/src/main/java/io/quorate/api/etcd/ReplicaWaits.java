@@ -36,8 +36,8 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Waits until this member has applied a write, and returns the header for the write's response.
-     * etcd waits in the same way. Its clients rely on seeing the write in their next read or watch
-     * at the same member.
+     * etcd also responds only after applying the write, so etcd clients expect to see their write
+     * in their next read or watch at the same member.
      */
     CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
         long revision = ofWrite.getRevision();
@@ -47,14 +47,14 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Waits until this node has applied the committed write that has the given revision. Yields
-     * false if the wait fails, for example during an election or when this node lags. A failed wait
-     * does not undo the write.
+     * Waits until this node has applied the committed write that has the given revision. Completes
+     * with false if the wait fails, for example during an election or when this node lags. The
+     * write stays committed in either case.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // Do not wait if this node's replica has stopped serving. The client's next calls are then
-        // forwarded to another member. Of those calls, only a serializable (possibly stale) read
-        // could miss the write.
+        // Do not wait for a replica that has stopped serving, because this node then forwards the
+        // client's next calls to another member. The client still sees its write there, except
+        // perhaps in a serializable read, which is allowed to be stale.
         if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
@@ -72,7 +72,7 @@ record ReplicaWaits(EtcdCall call) {
 
     /**
      * Completes when this member is ready to serve a call that reads or writes keys. A member that
-     * has just started must first let its replica catch up.
+     * has just started first gives its replica time to catch up with the leader.
      */
     CompletableFuture<Void> isAdmitted() {
         if (isAdmittedNow()) return completedFuture(null);
@@ -89,13 +89,12 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Completes when the store's revision is at least 1, because etcd's clients treat revision 0 as
-     * "no revision".
+     * Tries to raise an empty store from revision 0 to revision 1, because etcd clients treat
+     * revision 0 as "no revision". Completes at once if the revision is already positive.
      *
-     * <p>If the store is still at revision 0, this method advances the revision. In the default
-     * keyspace's consensus group, it makes a write that changes nothing. In other groups, it calls
-     * the SkipRevisions RPC. That RPC is denied to a user with only read permission. The future
-     * then completes anyway, and the revision stays 0.
+     * <p>In the group that stores the default keyspace, a write that changes nothing raises the
+     * revision. In any other group, the SkipRevisions RPC does. If the user lacks the write
+     * permission for that RPC, the revision stays 0 and the future still completes normally.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);
@@ -122,8 +121,10 @@ record ReplicaWaits(EtcdCall call) {
     }
 
     /**
-     * Repeats {@code wait} until it yields true. Fails with the error {@code tooLate} if retrying
-     * has to stop first, for example because the etcd call has ended or run out of time.
+     * Retries {@code wait} until its future completes with true.
+     *
+     * @param tooLate the error to fail with if no further retry is allowed, for example because the
+     *     etcd call has ended or run out of time
      */
     private CompletableFuture<Void> await(
             Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate) {

@@ -24,10 +24,10 @@ public sealed interface CallRoute<Q, A> {
     record Leader<Q, A>(GroupId group, Member leader) implements CallRoute<Q, A> {}
 
     /**
-     * Only other nodes have replicas of the call's group, so the call goes to one of those nodes.
+     * This node has no replica of the call's group, so the call goes to a node that has a replica.
      *
      * @param isRead whether the call changes nothing
-     * @param isRepeatable whether the call may be repeated after any failure, as every read may
+     * @param isRepeatable whether the call is safe to retry after any failure; true for every read
      */
     record Replica<Q, A>(
             GroupId group, Member node, ReplicaSet replicas, boolean isRead, boolean isRepeatable)

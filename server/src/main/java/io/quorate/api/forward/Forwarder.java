@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Starts a call where its {@link CallRoute} says: at a service of this node, or at another member's
- * peer address. So a client needs to reach only one member. Runs on the event loop.
+ * Sends each call along its {@link CallRoute}: to a service on this node, or to another member's
+ * peer address. Because members forward calls, a client needs to reach only one member. Runs on the
+ * event loop.
  */
 public final class Forwarder {
 
@@ -35,9 +36,10 @@ public final class Forwarder {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The trailer that a replica adds to an etcd API error, to show that the error is a real
-     * response. etcd errors carry no error details, so the forwarding node would otherwise mistake
-     * one for a broken connection.
+     * A trailer that marks an etcd API error as a real response from the member that served a
+     * forwarded call. The forwarding node recognizes Quorate's own errors by their error details,
+     * but etcd errors have no details. Without this trailer, the forwarding node would mistake an
+     * etcd error for a broken connection.
      */
     public static final Metadata.Key<String> ANSWERED =
             Metadata.Key.of("quorate-answered", Metadata.ASCII_STRING_MARSHALLER);
@@ -61,8 +63,8 @@ public final class Forwarder {
     private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
 
     /**
-     * The open calls that may be repeated, such as reads, watches and waits for a lock, which this
-     * node forwarded because it has no replica of their group.
+     * The open forwarded calls that are safe to retry, such as reads, watches and waits for a lock.
+     * Includes only calls that were forwarded because this node has no replica of their group.
      */
     private final Map<ForwardedCall<?, ?>, CallRoute.Replica<?, ?>> repeatable =
             new LinkedHashMap<>();
@@ -169,10 +171,12 @@ public final class Forwarder {
     }
 
     /**
-     * Abandons the repeatable calls that were forwarded to a frozen or vanished node, so that they
-     * can be retried at the group's new leader. Otherwise these calls would hang for 20 seconds,
-     * until the connection's pings time out. Other writes are not abandoned: they cannot safely be
-     * retried, and the node might still answer.
+     * Abandons calls that were forwarded to a node that has since frozen or vanished, so that the
+     * calls can be retried at the group's new leader. Otherwise they would hang for 20 seconds,
+     * until the connection's pings time out.
+     *
+     * <p>Only calls that are safe to retry are abandoned. Any other call keeps waiting, because the
+     * node might still answer.
      */
     private void checkRoutes() {
         isCheckingRoutes = false;

@@ -31,9 +31,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves one HTTP request. The {@link HttpApi} translates the request into a call, {@link
- * LocalClient} makes the call, and its responses are written one at a time. Runs on the event loop,
- * but large messages are translated in a thread pool.
+ * Serves one HTTP request. {@link HttpApi} translates the request into an in-process gRPC call, and
+ * {@link LocalClient} makes that call. This class then writes the call's responses to the HTTP
+ * client, one at a time. Runs on the event loop, but large messages are translated in a thread
+ * pool.
  */
 final class Exchange {
 
@@ -46,8 +47,8 @@ final class Exchange {
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /**
-     * How long a client may leave a response unread. After this time, the client is disconnected as
-     * soon as the node's memory for unread responses is used up.
+     * How long a client may safely leave a response unread. A client that takes longer is
+     * disconnected if the node reaches its memory limit for unread responses.
      */
     private static final long UNREAD_SECONDS_MAX = 10;
 
@@ -95,8 +96,9 @@ final class Exchange {
     /**
      * Translates an HTTP request into an API call, and starts the call.
      *
-     * @param body the request's body, which already counts against the node's memory limit for
-     *     requests. After parsing, the parsed messages count instead
+     * @param body the request's body. The caller has already charged the body's size to the node's
+     *     memory limit for requests. This class releases that charge once the parsed request is
+     *     charged instead
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, Attributes connection) {

@@ -74,9 +74,9 @@ public final class LeasesService implements LeasesGrpc.AsyncService {
     }
 
     /**
-     * Serves a stream of lease renewals, one at a time. After queuing a response, this node reads
-     * the next request. It serves that request only when the queued response has left the send
-     * buffer. So the node buffers at most one response for a client that does not read.
+     * Serves a stream of lease renewals, one at a time. A renewal is served only after the previous
+     * response has left the send buffer. So this node buffers at most one response, and one waiting
+     * request, for a client that has stopped reading.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {

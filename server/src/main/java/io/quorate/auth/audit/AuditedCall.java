@@ -65,9 +65,9 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Queue<Operation> pending = new ArrayDeque<>();
 
     /**
-     * The number of unanswered pipeline operations that were left out of {@code pending} because
-     * the audit log's memory limit was reached. These operations get no audit line. Their results
-     * arrive after the results of all operations in {@code pending}.
+     * The number of unanswered operations in a pipeline (the streaming RPC of batches) that get no
+     * audit line, because the audit log's memory limit was reached. These operations are not in
+     * {@code pending}. Their results arrive after the results of all operations in {@code pending}.
      */
     private int untracked;
 

@@ -21,9 +21,9 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
          */
         RENEWAL,
         /**
-         * A repeated lock or campaign request from a client that is already in the queue. Such
-         * polls have a separate rate limit, so waiting for a lock does not use up the user's limits
-         * for requests or renewals.
+         * A poll by a client that is already queued for a lock or an election: the client repeats
+         * its Lock or Campaign request. Polls have their own rate limit, so waiting does not use up
+         * the user's limits for ordinary requests or lease renewals.
          */
         LOCK_POLL,
         WATCH

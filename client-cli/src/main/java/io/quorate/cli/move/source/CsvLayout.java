@@ -25,9 +25,9 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the line detected as the header may really be a data row. True if the format allows a
-     * file without a header (--format csv or tsv), and an earlier line already looks like data. A
-     * line looks like data if it has at least two non-blank cells, as a key and a value would.
+     * Whether the line that was detected as the header might be a data row instead. Returns true if
+     * both of these hold: the format allows a file without a header (--format csv or tsv), and a
+     * line above the detected header has at least two non-blank cells, like a key and a value.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;
