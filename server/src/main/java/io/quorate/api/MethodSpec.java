@@ -75,19 +75,20 @@ public record MethodSpec<Q>(
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
         /**
-         * The method changes no data. So if the server drops the response, the error can tell the
-         * client that the call had no effect ("not done").
+         * The method changes no data. So even if the server ran a call and then had to drop the
+         * response, it can tell the client that the call had no effect ("not done").
          */
         READ_ONLY
     }
 
     /**
-     * The keyspaces that a request names, which determine its route. If these keyspaces are in
-     * several consensus groups, the request goes to the lowest-numbered group.
+     * The keyspaces that a request names, which determine where the request is routed. If the
+     * keyspaces belong to several consensus groups, the request goes to the group with the lowest
+     * number.
      *
-     * @param mayBeRing whether the request can be routed to a quorum (leaderless) keyspace. If
-     *     false, a request that names such a keyspace goes to group 1, the consensus group of the
-     *     default keyspace
+     * @param mayBeRing whether the request can be routed to the replicas of a quorum (leaderless)
+     *     keyspace. If false, a request that names a quorum keyspace is routed to the default
+     *     keyspace's consensus group instead
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 

@@ -28,16 +28,18 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * The identity on whose behalf a call is served. A service gets the permit when the call begins,
- * and keeps it. The permit adds the user to each write that goes into the log, and authorizes each
- * read again when the read is served. Used on the event loop.
+ * Identifies the caller of one RPC, and checks that caller's permissions. A service obtains the
+ * permit when the call begins, and keeps it for the whole call. The service uses the permit to
+ * record the user in each write that goes into the log, and to check each read again at the moment
+ * it is served. Used on the event loop.
  */
 public final class Permit {
 
     /**
-     * A user who revokes a shared lease (one granted without a user) needs the permission to delete
-     * each of its keys. At most this many keys are checked, because the check runs on the event
-     * loop. If the lease has more keys, a user who needs this check is denied.
+     * The most keys whose permissions are checked when a user revokes a shared lease (a lease
+     * granted without a user). The number is limited because the check runs on the event loop. A
+     * lease with more keys can be revoked only by users whose rights are broad enough to skip the
+     * check.
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 
@@ -99,9 +101,10 @@ public final class Permit {
     }
 
     /**
-     * A permit for a command that the node issues on its own behalf while serving this call. The
-     * permit names the root user, or the caller if no root user exists. {@link #NODE} would not
-     * work here, because the leader and the state machine would treat its command as anonymous.
+     * A permit for a command that the node itself issues while serving this call. The command runs
+     * as the root user, or as the caller if there is no root user. {@link #NODE} cannot be used for
+     * this: it names no user, so the leader and the state machine would treat the command as
+     * anonymous.
      */
     public Permit asRoot() {
         Optional<Caller> root = known.first().named(User.ROOT).map(User::caller);
@@ -143,8 +146,9 @@ public final class Permit {
     }
 
     /**
-     * Authorizes a read. The users and roles come from {@code state} or from this node's replica of
-     * group 1 (the consensus group that stores the originals), whichever is newer.
+     * Authorizes a read against the newest users and roles that this node knows. They are stored in
+     * consensus group 1 and copied to the other groups. So this method uses the copy in {@code
+     * state} or this node's replica of group 1, whichever is newer.
      */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
@@ -157,8 +161,10 @@ public final class Permit {
     }
 
     /**
-     * A guard that checks the caller's read permission again when the read is served. Only then is
-     * the keyspace's id known, so {@code keys} is a function from that id to the keys to check.
+     * A guard that checks the caller's read permission again when the read is served.
+     *
+     * @param keys returns the keys to check, given the keyspace's id. It is a function because the
+     *     id is not known until the read is served
      */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {
@@ -185,12 +191,13 @@ public final class Permit {
     }
 
     /**
-     * Whether the caller may revoke a lease, and so delete its keys. This method restricts only
-     * leases that were granted without a user. Such a lease is shared by all users and can hold
-     * anybody's keys, so the caller must be allowed to delete each of those keys.
+     * Whether the caller may revoke a lease, which deletes the lease's keys.
      *
-     * <p>Any other lease passes this check, because the state machine checks the lease's owner. A
-     * user may always revoke its own lease.
+     * <p>A lease that was granted without a user is shared by all users and can hold anybody's
+     * keys. To revoke such a lease, the caller must be allowed to delete each of its keys.
+     *
+     * <p>A lease that belongs to a user always passes here. The state machine checks later whether
+     * the caller may revoke it, as its owner always may.
      */
     public Access revoking(KeyValueMachine state, long lease) {
         if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
@@ -231,9 +238,9 @@ public final class Permit {
     }
 
     /**
-     * The keyspaces that the caller may see at this moment. The predicate uses a snapshot of the
-     * permissions, so it still works after the call revokes the caller's own credential, as a
-     * sign-out does.
+     * Returns a test of whether the caller may see a keyspace, given its id. The test uses the
+     * permissions as they are now. So it still works after the call has revoked the caller's own
+     * credential, as a sign-out does.
      */
     public IntPredicate visibleKeyspaces() {
         Accounts accounts = known.first();
@@ -241,9 +248,9 @@ public final class Permit {
     }
 
     /**
-     * Whether the caller is a tenant: a user who has a home keyspace (its own default keyspace) and
-     * lacks the {@code OBSERVE} right. A tenant is not shown sizes that would reveal other users'
-     * load.
+     * Whether the caller is a tenant: a user who has been assigned its own default keyspace, and
+     * lacks the monitoring right {@code OBSERVE}. Status responses hide the size of a shared store
+     * from a tenant, because that size would reveal how much other users store.
      */
     public boolean isTenant() {
         return authorize(

@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A snapshot of one group, which a member keeps on its disk until kvctl has downloaded the
- * snapshot.
+ * A snapshot of one consensus group, taken for a backup. A member keeps the snapshot on its disk
+ * until kvctl has downloaded it.
  *
- * @param doubt why the snapshot may lack acknowledged writes; empty if the snapshot is complete
+ * @param doubt why the snapshot might lack acknowledged writes; empty if the snapshot is complete
  */
 record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String> doubt)
         implements AutoCloseable {

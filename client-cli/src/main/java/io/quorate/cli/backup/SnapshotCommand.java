@@ -239,9 +239,10 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Summarizes a backup. The file totals cover all groups, but the summary's revision and log
-     * position are those of the metadata group (group 1). If the backup has several groups, each
-     * group is also listed with its own figures.
+     * Summarizes a backup, which has one snapshot for each consensus group. The numbers of files
+     * and bytes are totals over all groups. The revision and log position are those of group 1,
+     * which stores the members, users and default keyspace. If there are several groups, the
+     * summary also lists the figures of each.
      */
     private String report(
             SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {

@@ -81,8 +81,8 @@ final class PartialFacts {
             boolean isWhole =
                     ring.getStoreDamage().isEmpty() && report.getJournal().getHolesCount() == 0;
             facts.addRingsBuilder().setGroup(ring.getGroup()).setServing(isWhole);
-            // // The report does not give the keyspace's quorum sizes. Assume the worst case, that
-            // one replica is enough to acknowledge a write (W=1), so that the doctor warns of every
+            // The report does not give the keyspace's quorum sizes. Assume the worst case, that one
+            // replica is enough to acknowledge a write (W=1), so that the doctor warns of every
             // possible loss of writes.
             directory.addLocations(
                     location(ring)

@@ -53,8 +53,8 @@ record AlterationWait(Subcommand command, KvClient client) {
     }
 
     /**
-     * Fetches the keyspace's state again. Returns {@code known} instead if the member that answers
-     * is lagging and has an older state, or if the request fails temporarily.
+     * Fetches the keyspace's current state. Falls back to the earlier state, {@code known}, if the
+     * request fails temporarily or if a lagging member answers with an even older state.
      */
     private KeyspaceResult newer(KeyspaceResult known) {
         try {

@@ -113,9 +113,9 @@ public final class DeleteCommand extends WriteCommand {
             throw usageError(
                     "--atomic needs keys with one partition key:"
                             + " a delete across partitions is done in one after the other");
-        // Delete partition by partition, unless --fence gives a fencing token. A delete with a
-        // fencing token is always sent as one request, below. If the range spans partitions, the
-        // cluster rejects that request and deletes nothing.
+        // A range that spans partitions is deleted one partition at a time. The exception is a
+        // delete with a fencing token (--fence), which is always sent as one request. The cluster
+        // rejects that request, and deletes nothing, if the range spans partitions.
         if (spanned.isPresent() && !isGiven("--fence"))
             return deleteInParts(count -> deletePartitions(store, range, spanned.get(), count));
         try {
@@ -129,10 +129,10 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     /**
-     * Deletes keys in several requests, which are not atomic together, and prints the result.
+     * Runs a delete that takes several requests and so is not atomic, and prints the result.
      *
-     * @param deletes runs the deletes, adds the number of deleted keys to its argument, and returns
-     *     the response header to print
+     * @param deletes sends the requests, adds the number of deleted keys to the counter that it is
+     *     given, and returns the response header to print
      */
     private int deleteInParts(Function<AtomicLong, Header> deletes) throws IOException {
         var count = new AtomicLong();
@@ -259,9 +259,9 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     private int report(DeleteResult result) throws IOException {
-        // Always report the key as deleted if --seen is given. That option identifies values that
-        // the user has already read, so the values existed. If the answering replica found nothing
-        // to delete, the values may simply not have reached that replica yet.
+        // With --seen, the user deletes values that an earlier read returned, so the key existed.
+        // Report it as deleted even if the answering replica found nothing to delete: the values
+        // might not have reached that replica yet.
         boolean isDeleted = result.deleted() || seen.context().isPresent();
         long count = result.count();
         Header header = result.header();

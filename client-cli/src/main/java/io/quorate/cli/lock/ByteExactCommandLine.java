@@ -27,8 +27,9 @@ final class ByteExactCommandLine {
     private ByteExactCommandLine() {}
 
     /**
-     * The command line unchanged if the locale's charset can encode it. Otherwise, a shell command
-     * that receives the arguments as octal escapes, decodes them and runs them.
+     * Returns a command line that passes {@code words} to a process byte for byte. If the locale's
+     * charset can encode all words, they are returned unchanged. Otherwise the result is a shell
+     * command that receives the words as octal escapes, decodes them and runs them.
      */
     static List<String> of(List<String> words) {
         Charset charset = Charset.forName(System.getProperty(CHARSET_PROPERTY));

@@ -56,8 +56,9 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValu
     }
 
     /**
-     * Adds one line to the valid part of an interrupted export. A key with several values counts as
-     * exported only once the line with its last value is read.
+     * Returns the valid part of an interrupted export after one more line has been read. A key of a
+     * quorum keyspace can have several concurrent values, one on each line. Such a key counts as
+     * exported only after its last line.
      */
     private static PartialExport extended(
             Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {

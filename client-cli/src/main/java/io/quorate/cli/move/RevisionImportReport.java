@@ -23,8 +23,9 @@ final class RevisionImportReport implements RevisionImport.Listener {
         record Follow() implements Goal {}
 
         /**
-         * Finish the import, and open the keyspace to clients. {@code quiet} is how long etcd must
-         * go without a put, to show that its writers have stopped.
+         * Finish the import, and open the keyspace to clients.
+         *
+         * @param quiet how long etcd must receive no put before its writers are considered stopped
          */
         record Finish(Duration quiet) implements Goal {}
     }

@@ -114,9 +114,10 @@ final class Rewind {
     }
 
     /**
-     * Plans a write for each key that differs between the two revisions. A write that makes the
-     * keyspace larger goes into the plan {@code growing}, and any other write into {@code freeing}.
-     * In a dry run, and for a leased key, the key is reported and no write is planned.
+     * Compares the keys at the current revision with those at the target revision, and plans a
+     * write for each difference. Writes that make the keyspace larger are added to {@code growing},
+     * and all others to {@code freeing}. A difference is only reported, without a write, if this is
+     * a dry run or the key has a lease.
      */
     private void compare(RewindPlan freeing, RewindPlan growing) throws IOException {
         try (var then = keysAt(span.to());

@@ -10,10 +10,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Finds out whether an etcd is the one from which a keyspace's keys were imported. etcd's cluster
- * id cannot tell, because every etcd with the default name and peer URL has the same id. So the
- * check looks up some of the keyspace's keys in etcd's MVCC history. Another process may go on
- * importing during the check.
+ * Checks whether a keyspace's keys were imported from a given etcd cluster, by looking up a sample
+ * of the keys in that cluster's MVCC history. Comparing cluster ids would not be enough, because
+ * every etcd with the default name and peer URL has the same id. The check also works while another
+ * process continues the import.
  */
 final class SourceCheck {
 
@@ -28,10 +28,10 @@ final class SourceCheck {
     }
 
     /**
-     * The sample size: the check takes this many of the keyspace's oldest keys, and this many of
-     * its newest keys, by modification revision. The oldest keys are the most likely to still be in
-     * etcd after a compaction. The newest keys tell the source etcd from a clone, which shares only
-     * the older keys.
+     * The check samples this many of the keyspace's oldest keys and this many of its newest, by
+     * modification revision. The oldest keys are the most likely to still be in etcd after a
+     * compaction. The newest keys distinguish the source cluster from an earlier clone of it, which
+     * has only the older keys.
      */
     private static final int SAMPLES = 16;
 

@@ -13,8 +13,8 @@ import java.util.concurrent.Executors;
 
 /**
  * Tests one keyspace for any length of time in bounded memory, by splitting the test into rounds.
- * Each round is one {@link WorkloadRun}. When a round's history reaches its size limit, that
- * history is checked, and the next round begins.
+ * Each round is one {@link WorkloadRun}, which records the clients' operations. When the record
+ * reaches its size limit, the operations are checked, and the next round begins.
  */
 final class WorkloadRounds {
 
@@ -22,8 +22,10 @@ final class WorkloadRounds {
     private static final Duration TIME_MIN = Duration.ofSeconds(2);
 
     /**
-     * The last round that ran; {@code number} counts from 1. The rounds before it had {@code
-     * earlierOperations} operations in total, and violated no guarantee.
+     * The last round of a test. All earlier rounds passed their checks.
+     *
+     * @param number the round's number, counted from 1
+     * @param earlierOperations the total number of operations in the earlier rounds
      */
     record Last(
             int number,

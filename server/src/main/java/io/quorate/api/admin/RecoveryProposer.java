@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Proposes the commands of a keyspace's disaster recovery, one at a time, and then responds to the
- * client. The commands go to group 1, the consensus group that lists all keyspaces. Runs on the
- * event loop of that group's leader.
+ * Carries out a keyspace's disaster recovery: proposes the given commands one at a time, and then
+ * responds to the client. The commands go to group 1, the consensus group that lists all keyspaces.
+ * Runs on the event loop of that group's leader.
  *
  * @param isInEffect tests whether a command that was just applied had its intended effect. If not,
- *     the call fails
+ *     the client's call fails
  */
 record RecoveryProposer(
         GroupContext context,

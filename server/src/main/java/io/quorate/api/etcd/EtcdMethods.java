@@ -91,8 +91,9 @@ public final class EtcdMethods {
     }
 
     /**
-     * Whether a client may call this method before it signs in. Such a method cannot depend on a
-     * keyspace, because a call's default keyspace depends on the user, who is still unknown.
+     * Whether this method must work even if the call's keyspace cannot be determined. Clients call
+     * these methods before they sign in, when the user, and so the user's default keyspace, is
+     * still unknown.
      */
     static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
         return BEFORE_SIGN_IN.contains(method.getBareMethodName());
@@ -151,9 +152,9 @@ public final class EtcdMethods {
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
-        // A streaming method (watches, lease renewals) counts as read-only, because clients resume
-        // a broken stream by themselves. So do the methods for hashes, alarms and defragmentation,
-        // which change nothing in Quorate.
+        // Two more kinds of method count as read-only. Streams (watches, lease renewals) do,
+        // because clients resume a broken stream by themselves. The methods for hashes, alarms and
+        // defragmentation do, because they change nothing in Quorate.
         boolean isRead =
                 isReadOnly(method)
                         || !method.getType().serverSendsOneMessage()

@@ -121,8 +121,9 @@ final class EtcdSnapshot {
     }
 
     /**
-     * Sends a page, then fetches and sends the next. Completes {@code all} after the last page
-     * instead of returning a chain of futures, which would keep earlier pages in memory.
+     * Sends a page of keys, and goes on with the following pages. Completes {@code all} after the
+     * last page. Returning a future instead would build a chain of futures that keeps earlier pages
+     * in memory.
      */
     private void sendKeys(DumpKeysResponse page, CompletableFuture<Void> all) {
         send(() -> file.keys(page.getKvsList()));

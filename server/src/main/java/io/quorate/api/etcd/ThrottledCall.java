@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * An etcd call to a non-default keyspace (a "tenant"). The {@link TenantThrottle} measures the
- * call, and can delay it to protect other tenants. Runs on the event loop.
+ * An etcd call from a tenant (a non-default keyspace with its clients). The {@link TenantThrottle}
+ * measures the call's size and latency, and can delay the call to protect other tenants. Runs on
+ * the event loop.
  */
 final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 

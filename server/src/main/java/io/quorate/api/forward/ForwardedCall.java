@@ -30,14 +30,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Forwards one client's messages to the leader. Relays the leader's responses and refusals back
- * unchanged. Each side is read only as fast as the other takes messages. Runs on the event loop.
+ * Forwards one client's call to the leader, and relays the leader's responses and errors back
+ * unchanged. Each side is read only as fast as the other side accepts messages. Runs on the event
+ * loop.
  *
- * <p>This node limits the memory for responses that clients have not read yet, including relayed
- * responses. A large unary response is not read from the leader until enough of that memory is
- * free. A stream's responses cannot be held back that way, because the leader sends up to a full
- * flow-control window in advance. So when that memory runs low, this node ends a read-only stream,
- * and the client resumes the stream.
+ * <p>Relayed responses count toward this node's memory limit for responses that clients have not
+ * read yet. When that memory is short, a large unary response is left at the leader until there is
+ * room. A read-only stream is ended instead, and the client resumes it. Pausing the stream would
+ * not help, because the leader sends up to a full flow-control window in advance.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -45,15 +45,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
     /**
-     * How long the client of a read-only stream may stop reading. After this time, the node ends
-     * the stream as soon as its memory for unread responses is used up.
+     * How long the client of a read-only stream can pause reading without risk. If the pause lasts
+     * longer and this node runs out of memory for unread responses, the node ends the stream.
      */
     private static final long STALL_MILLIS_MAX = 500;
 
     /**
-     * How long a large response may wait for room in the node's memory for unread responses. Each
-     * waiting response already has its first bytes buffered on this node. Without a time limit,
-     * those buffers alone could use up that memory.
+     * How long a large response waits at the leader for this node to have enough memory for it.
+     * After this time, the call fails. The wait is limited because the first bytes of each waiting
+     * response are already buffered on this node, and could add up to fill its memory for unread
+     * responses.
      */
     private static final long ROOM_SECONDS_MAX = 20;
 
@@ -79,9 +80,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private long reservedBytes;
 
     /**
-     * The request of a unary call, kept here until the client half-closes. If the request were
-     * forwarded earlier, gRPC would only buffer it until the half-close, and would leak that buffer
-     * if the call were cancelled or refused in between.
+     * The request of a unary call, which is forwarded only when the client half-closes (finishes
+     * sending). gRPC would not send the request any earlier: it would buffer the request, and leak
+     * the buffer if the call were cancelled or refused before the half-close.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
@@ -96,8 +97,11 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private boolean hidesRedirects;
 
     /**
-     * Begins to forward a call to {@code target}. This class calls the target "the leader", but it
-     * may be any member. {@code unreachable} gives the error if the call does not reach it.
+     * Begins to forward a call.
+     *
+     * @param target the member that receives the call. This class names it "the leader", although
+     *     it can be any member
+     * @param unreachable supplies the error for the client if the target cannot be reached
      */
     ForwardedCall(
             ForwardingChannels channels,
@@ -140,8 +144,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Makes this call replace a "not leader" redirect from the target replica with "no leader", an
-     * error that every client retries. Redirects are common while replicas are being moved.
+     * If the target replica answers "not leader" and redirects the client, makes this call report
+     * "no leader" instead, an error that every client retries. Such redirects are common while
+     * replicas are being moved.
      */
     void hideRedirects() {
         hidesRedirects = true;
@@ -167,9 +172,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Stops forwarding a stream, and ends the stream with an error. The client takes such an error
-     * to mean that its unanswered requests had no effect. On a stream that can write, the error is
-     * therefore delayed until the leader has answered all forwarded requests.
+     * Stops forwarding a stream, and ends it with the error {@code why}. A read-only stream ends at
+     * once. A stream that can write ends only after the leader has answered all forwarded requests,
+     * because the client will assume that its unanswered requests had no effect.
      */
     void endEarly(Failure why) {
         if (isRead && !isCancelled) {
@@ -294,7 +299,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         if ((status.isOk() || isRead) && earlyEndCause.isPresent()) {
             Responses.refuse(client, failures.of(earlyEndCause.get()));
         } else if (AccessErrors.isNotMember(status)) {
-            // // The leader says that this node was removed from the cluster. Report the leader as
+            // The leader says that this node was removed from the cluster. Report the leader as
             // unreachable, so that the client tries another member.
             Responses.refuse(client, unreachable.get());
         } else if (hidesRedirects && isRedirect(status, trailers)) {
@@ -322,9 +327,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /**
      * The error for a forwarded call that the leader has not answered.
      *
-     * <p>If a stream of writes has reached the leader, its unanswered writes may have taken effect.
-     * Such a stream therefore ends with the plain gRPC status. A Quorate error on a stream would
-     * promise the client that no unanswered write took effect.
+     * <p>A stream of writes that has reached the leader ends with the plain gRPC status, without
+     * Quorate's error details. With those details, the client would assume that its unanswered
+     * writes had no effect, which is not known here.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -20,9 +20,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 
 /**
- * Relays the frames of one gRPC call between a client's stream and a {@link GrpcTunnel}. For
- * backpressure, a side may send more only once its previous bytes were written to the other side.
- * Runs on the event loop.
+ * Relays the frames of one gRPC call between the client's HTTP/2 stream and a {@link GrpcTunnel},
+ * the in-memory connection to the gRPC server. For backpressure, client and server can each send
+ * more only after their earlier bytes have been passed on. Runs on the event loop.
  */
 final class GrpcRelay extends ChannelInboundHandlerAdapter {
 

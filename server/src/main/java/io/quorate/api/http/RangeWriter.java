@@ -13,11 +13,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * Writes the response of etcd's Range call as JSON, in parts if the response is large.
+ * Writes the response of etcd's Range call as JSON, in parts if the response is large. Only one
+ * thread at a time may use an instance.
  *
- * <p>To save memory, the last key-value pairs of a large response can arrive here still serialized,
- * stored as unknown protobuf fields. This class decodes those pairs. Only one thread at a time may
- * use an instance.
+ * <p>To save memory, the server can leave the last key-value pairs of a large response serialized,
+ * and attach them to the message as unknown protobuf fields. This class decodes those pairs too.
  */
 final class RangeWriter {
 
@@ -57,8 +57,9 @@ final class RangeWriter {
     }
 
     /**
-     * Parses a response again, to decode range results whose keys are still serialized as unknown
-     * protobuf fields. This includes ranges inside a transaction.
+     * Serializes a response and parses it again. This decodes the key-value pairs that the server,
+     * to save memory, left serialized as unknown protobuf fields. It also works for ranges inside a
+     * transaction.
      */
     static Message decoded(Message response) {
         return parse(response.getParserForType(), response.toByteString());

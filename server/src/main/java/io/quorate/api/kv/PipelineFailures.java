@@ -12,9 +12,9 @@ import io.quorate.v1.PipelineRequest;
 import java.util.Optional;
 
 /**
- * The errors of the pipeline RPC, in which a client streams batches of operations. This class
- * decides which batches are invalid, and how the failure of one operation reaches the client. Both
- * consensus groups and quorum (leaderless) keyspaces use it.
+ * Error handling for the {@code Pipeline} RPC, in which a client streams batches of operations.
+ * This class decides which batches are invalid, and how the failure of one operation reaches the
+ * client. The rules are shared by consensus keyspaces and quorum (leaderless) keyspaces.
  */
 public final class PipelineFailures {
 
@@ -83,9 +83,9 @@ public final class PipelineFailures {
     }
 
     /**
-     * The error that ends a stream of batches: a copy of the error {@code last}, with the outcome
-     * NOT_DONE. This outcome tells the client that any operation that got no response did not take
-     * effect.
+     * The error that ends a stream of batches: a copy of {@code last} with its outcome set to
+     * {@code NOT_DONE}. This tells the client that the operations still awaiting a response did not
+     * take effect.
      */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
         return GrpcErrors.withDetail(

@@ -27,11 +27,12 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Serves the streaming {@code Pipeline} RPC, which carries batches of operations, for a quorum
- * (leaderless) keyspace. Here a stream carries exactly one batch, whose operations are served
- * independently, in any order. A second batch is not allowed, because it would have to wait for the
- * first. The second batch's writes could time out during that wait, and still take effect
- * afterwards. Runs on the event loop.
+ * Serves the {@code Pipeline} RPC, a stream of batches of operations, for a quorum (leaderless)
+ * keyspace. Runs on the event loop.
+ *
+ * <p>For such a keyspace, a stream carries exactly one batch, whose operations run independently
+ * and in any order. A second batch would have to wait for the first, so its writes could time out
+ * while waiting and yet take effect afterwards.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 
@@ -77,9 +78,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // refuse() ignores the error if isBegun is set. Checking isBegun here as well avoids
-        // building an unused exception, with its costly stack trace, at the end of every normal
-        // stream.
+        // refuse() checks isBegun too. The check here only avoids building an exception, with its
+        // costly stack trace, at the end of every normal stream.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 

@@ -23,10 +23,9 @@ import java.util.Optional;
 final class RingRangeStream {
 
     /**
-     * How many keys the first read asks for, if the range has a delimiter. Later reads ask for at
-     * least as many. Such a range returns all keys that share a prefix up to the delimiter as one
-     * result (a "folder"). The number is small because fetching many keys with the same prefix
-     * would be wasted work.
+     * The first and smallest number of keys to read at once, for a range with a delimiter such as
+     * "/". Such a range lists "a/1" and "a/2" as one result, the "folder" "a/". The number is small
+     * because only one key of each folder is needed, and reading more is wasted work.
      */
     private static final int KEYS_AFTER_FOLDER = 4;
 
@@ -43,16 +42,16 @@ final class RingRangeStream {
     private Bytes from;
 
     /**
-     * The lowest result that can still be returned, if the range has a delimiter. A result is a
-     * key, or a prefix that stands for all keys that begin with it. Lower results were already
-     * returned, or sort before the range.
+     * For a range with a delimiter, the point that the listing has reached. Keys and common
+     * prefixes (such as "a/") that sort before this value are skipped: they were already listed, or
+     * lie before the range.
      */
     private Bytes unlisted;
 
     /**
-     * How many keys the next read asks for, if the range has a delimiter. Normally twice the number
-     * of results that the previous read yielded. All keys that share a prefix up to the delimiter
-     * count as one result.
+     * How many keys the next read asks for, if the range has a delimiter. Normally twice as many as
+     * the previous read added to the listing, where all keys under one prefix, such as "a/1" and
+     * "a/2" under "a/", count as one.
      */
     private int keysAhead = KEYS_AFTER_FOLDER;
 
@@ -158,9 +157,9 @@ final class RingRangeStream {
     }
 
     /**
-     * For a range with a delimiter, keeps only the first key of each folder (common key prefix).
-     * Drops the keys of a folder that was already returned, or whose name sorts before the start of
-     * the range.
+     * For a range with a delimiter such as "/", keeps only the first key of each "folder", a common
+     * prefix such as "a/". Drops all keys of a folder that was already listed, or whose prefix
+     * sorts before the start of the range.
      */
     private List<RingReply.Item> firstOfEachFolder(List<RingReply.Item> items) {
         if (folders.isOff()) return items;
@@ -184,10 +183,9 @@ final class RingRangeStream {
     /**
      * The key at which the next read starts; empty if the range is finished.
      *
-     * <p>A range with a delimiter returns all keys that share a prefix as one result. Once that
-     * result has been returned, the next read skips the other keys with the prefix. But if a page
-     * held only tombstones for a prefix, no result has been returned for it, so its other keys must
-     * still be read.
+     * <p>With a delimiter such as "/", the keys "a/1" and "a/2" are listed as one result, "a/".
+     * Once "a/" has been listed, the next read skips the remaining keys under it. If only deleted
+     * keys were found under "a/" so far, nothing is skipped, because a live key could follow.
      */
     private Optional<Bytes> resumeAt(Bytes next) {
         if (folders.isOff()) return Optional.of(next);

@@ -37,8 +37,8 @@ record RingRequestOptions(
     }
 
     /**
-     * The options for reading the next page of a range. If the request has a session token, they
-     * carry {@code session}, the session's state after the previous page.
+     * The options for reading the next page of a range. If the request has a session token, the new
+     * options continue from {@code session}, the session's state after the previous page.
      */
     RingRequestOptions forNextPage(RingSession session) {
         if (token.isEmpty()) return this;
