@@ -41,28 +41,33 @@ import java.util.function.Supplier;
 /**
  * Decides where a call is served. The calls of all APIs are routed here, in two steps.
  *
- * <p><b>Which group?</b> The {@link Dispatcher} asks this first, because rights are checked in that
- * group. A client may name the group in a header, as the Java client does. Otherwise the group is
- * the one that stores the request's keyspace ({@link #groupOf(Target)}). If the request names no
- * keyspace, a header (or, for an etcd call, the port) can specify one, or the user can have their
- * own default ("home") keyspace; see {@link #groupOf(GroupId, GroupId, Metadata)}. The last resort
- * is the cluster's default keyspace, which is in group 1. {@link RoutingHeaders} describes the
- * exceptions that released clients rely on.
+ * <p><b>Step 1: choose the consensus group.</b> The {@link Dispatcher} needs the group first,
+ * because it checks the caller's permissions in that group. The first rule that applies wins:
  *
- * <p><b>Which node?</b> {@link #route} returns a {@link CallRoute}, and the {@link Forwarder}
- * carries it out. A call that cannot be routed fails with a gRPC error, which may redirect its
- * client. {@link MethodSpecs} says which methods need the leader: writes, and the few reads of what
- * only the leader knows, such as the time that a lease has left.
+ * <ol>
+ *   <li>The group that the client names in a header, as the Java client does.
+ *   <li>The group of the keyspace that the request names ({@link #groupOf(Target)}).
+ *   <li>The group of the keyspace that is selected by a header, by the port of an etcd call, or by
+ *       the user's own default keyspace ({@link #groupOf(GroupId, GroupId, Metadata)}).
+ *   <li>Group 1, which stores the cluster's default keyspace.
+ * </ol>
  *
- * <p>A call of etcd's API is translated into calls of Quorate's own API, and each of those is
- * routed in the two steps above. If etcd would serve a transaction without a leader, for example
- * because it has only serializable reads, the transaction is routed as a read. Every node has a
- * replica of the default keyspace, so it translates the calls for that keyspace itself. For another
- * keyspace, {@link #routeEtcd} decides whether this node or another one translates the call. In the
- * second case, {@link #route} picks the node, and the call is forwarded untranslated.
+ * <p>{@link RoutingHeaders} describes the exceptions that released clients rely on.
  *
- * <p>A quorum keyspace has no leader, so every node takes its calls. Its protocol then passes each
- * write to a replica ({@code core.dynamo.WriteForwarder}).
+ * <p><b>Step 2: choose the node.</b> {@link #route} returns a {@link CallRoute}, and the {@link
+ * Forwarder} carries it out. A call that cannot be routed fails with a gRPC error, which can tell
+ * the client to try another node. {@link MethodSpecs} says which methods need the leader: writes,
+ * and the few reads of state that only the leader has, such as a lease's remaining time.
+ *
+ * <p><b>etcd calls</b> are translated into calls of Quorate's own API, which are then routed in the
+ * two steps above. A transaction that etcd would serve without a leader, such as a transaction with
+ * only serializable reads, is routed as a read. Every node has a replica of the default keyspace,
+ * and so translates the calls for that keyspace itself. For any other keyspace, {@link #routeEtcd}
+ * decides whether to translate the call here or to forward it untranslated to a node that {@link
+ * #route} picks.
+ *
+ * <p><b>Quorum keyspaces</b> have no leader, so every node accepts their calls. The quorum protocol
+ * then passes each write to a replica ({@code core.dynamo.WriteForwarder}).
  *
  * <p>Runs on the event loop.
  */
@@ -127,23 +132,24 @@ public final class Router {
     }
 
     /**
-     * Decides which node serves a call of a group. The first rule that applies wins:
+     * Decides which node serves a call to a consensus group. The first rule that applies wins:
      *
      * <ol>
      *   <li>If other partitions hold some of the call's keys, the {@link CallSplitter} splits the
-     *       call by partition, even if that makes only one part. The splitter also reroutes two
-     *       kinds of call. The deletion of a partitioned or lost keyspace goes to the metadata
-     *       group (group 1). A transaction across partitions goes to the lowest-numbered of its
-     *       groups.
+     *       call into one part per partition (possibly a single part). The splitter also reroutes
+     *       two kinds of call. A request to delete a partitioned or lost keyspace goes to the
+     *       metadata group (group 1). A transaction across partitions goes to the lowest-numbered
+     *       group that it involves.
      *   <li>If the group has lost its data, the call fails.
      *   <li>A call that another member has forwarded is served here, or refused. It is not
      *       forwarded again.
-     *   <li>If a header names another member, the call goes there.
-     *   <li>If only some nodes have replicas of the group, and this node has none, the call goes to
-     *       one that has. A call that asks about this node's own replica fails instead.
-     *   <li>If only the leader can serve the call and another member leads, the call goes there.
-     *   <li>Otherwise this node serves the call. If it is a follower, its service may still answer
-     *       "not the leader", with the leader's address.
+     *   <li>If a header names another member, the call goes to that member.
+     *   <li>If the group runs on only some nodes, and not on this node, the call goes to a node
+     *       that has a replica. A call that asks about this node's own replica fails instead.
+     *   <li>If only the leader can serve the call and another member leads, the call goes to the
+     *       leader.
+     *   <li>Otherwise this node serves the call. On a follower, the answer can still be a "not the
+     *       leader" error with the leader's address.
      * </ol>
      *
      * @param first the call's first request, if that has arrived
@@ -165,8 +171,9 @@ public final class Router {
     }
 
     /**
-     * Routes an unsplit call, or one part of a split call. Applies the rules listed at {@link
-     * #route}, except those for splitting a call and for a call that was already forwarded.
+     * Decides which node serves a call that needs no further splitting by partition: either a whole
+     * call, or one partition's part of a call. Applies the rules listed at {@link #route}, except
+     * rule 1 (splitting) and rule 3 (calls that another member has forwarded).
      */
     <Q, A> CallRoute<Q, A> routeInGroup(
             MethodSpec<Q> spec,
@@ -265,9 +272,9 @@ public final class Router {
     }
 
     /**
-     * Whether to forward a call to the leader, given that its method normally needs the leader. The
-     * streaming Pipeline RPC carries batches of reads and writes. If its first batch has only gets,
-     * the stream is served on this node instead.
+     * For a method that normally needs the leader, decides whether this particular call is
+     * forwarded to the leader. The main exception is a Pipeline RPC (a stream of batches of reads
+     * and writes) whose first batch has only gets: that stream is served on this node.
      */
     private boolean needsLeader(MethodDescriptor<?, ?> method, GroupId group, Object first) {
         boolean onlyReads =
@@ -321,12 +328,13 @@ public final class Router {
     }
 
     /**
-     * Decides which node translates and runs an etcd call. If this node has a replica of the
-     * keyspace, it runs every call itself. Throws a gRPC error if the keyspace cannot serve the
-     * call.
+     * Decides which node translates an etcd call into Quorate's API and runs it. If this node has a
+     * replica of the keyspace, this node does. Throws a gRPC error if the keyspace is lost or does
+     * not support etcd's API.
      *
-     * @param needsReplica true for the methods of keys, watches, leases, locks and elections, and
-     *     for those that inspect a replica. False for the others, such as signing in
+     * @param needsReplica whether the call can run only on a node with a replica of the keyspace.
+     *     True for calls on keys, watches, leases, locks and elections, and for calls that inspect
+     *     a replica. False for other calls, such as signing in
      */
     public EtcdRoute routeEtcd(SelectedKeyspace keyspace, boolean needsReplica) {
         GroupId id = keyspace.group();
@@ -369,13 +377,12 @@ public final class Router {
     }
 
     /**
-     * Chooses a call's group before its request is read. Returns {@code named} if the client does
-     * its own routing, and otherwise {@code selected}.
+     * Chooses a call's consensus group before the request's body is read. Returns {@code named} if
+     * the client chooses groups itself, as the Java client does, and otherwise {@code selected}.
      *
-     * @param named the group that the call's headers name; if they name none, the default group
-     *     (group 1)
-     * @param selected the group of the call's keyspace. A header (or, for an etcd call, the port)
-     *     can specify that keyspace; otherwise it is the user's own default ("home") keyspace
+     * @param named the group that the call's headers name, or group 1 if they name no group
+     * @param selected the group that stores the caller's keyspace. That keyspace is selected by a
+     *     header or by the port of an etcd call, and otherwise is the user's own default keyspace
      */
     static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
         return RoutingHeaders.isRoutedByClient(headers) ? named : selected;

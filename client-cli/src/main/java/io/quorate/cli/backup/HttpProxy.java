@@ -62,9 +62,10 @@ record HttpProxy(String host, int port, Optional<String> login) {
         var proxy = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(host, port));
         var connection = (HttpURLConnection) target.toURL().openConnection(proxy);
         if (login.isEmpty()) return connection;
-        // For HTTPS, use an authenticator: a request header would pass through the tunnel and
-        // reveal the password to the server. For HTTP, send the header up front: the JDK cannot
-        // repeat an upload after the proxy has asked for the password.
+        // Give the proxy its password. For an HTTPS target, use an Authenticator, because a
+        // Proxy-Authorization header would pass through the tunnel and reveal the password to the
+        // target server. For an HTTP target, send the header with the first request, because the
+        // JDK cannot repeat an upload after the proxy has asked for the password.
         if (target.getScheme().equals("https"))
             connection.setAuthenticator(new ProxyAuthenticator(login.get()));
         else

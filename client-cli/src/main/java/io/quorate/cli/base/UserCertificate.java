@@ -18,8 +18,9 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that may identify a user. Any certificate other than
-     * a node's may do so, because the server can use its common name as the user name.
+     * Whether the directory has a TLS certificate that could sign a user in. That is true of any
+     * certificate except a node's, because the server can take the certificate's common name as the
+     * user name.
      */
     static boolean isIn(Path directory) {
         try {

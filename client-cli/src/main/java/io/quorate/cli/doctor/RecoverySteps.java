@@ -16,9 +16,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
         // Disaster recovery can leave quorum (leaderless) keyspaces empty, so add advice on
-        // refilling them from a backup. The exception is 'kvd --sole-survivor', after which the
-        // operator must first run 'keyspace recover'. In that case the doctor gives the advice
-        // later, when it advises 'keyspace recover'.
+        // refilling them from a backup. After 'kvd --sole-survivor' that advice would come too
+        // early, because the operator must first run 'keyspace recover'. The doctor then gives both
+        // pieces of advice together, in a later run.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -102,9 +102,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
-        // The scrub (the background scan for corruption) was turned off above. Turn it back on by
-        // restarting each member that has a replica with wrong rows. Such rows pass their
-        // checksums, so only the scrub keeps the member from serving them.
+        // The restarts above turned off the scrub (the background scan for corruption). Restart a
+        // member again, with the scrub on, if it has rows that are wrong but pass their checksums.
+        // Only the scrub keeps the member from serving such rows.
         actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
@@ -136,8 +136,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The ids of the nodes whose addition to the cluster was never finished: the addition is an
-     * uncommitted entry in a survivor's log, and the node has not answered the doctor.
+     * The ids of the nodes that were still being added to the cluster when it failed. Such a node
+     * appears in an uncommitted membership change in a surviving member's log, and has not answered
+     * the doctor.
      */
     private List<String> neverAdded() {
         return way.kept().stream()
@@ -151,8 +152,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The survivors to send the recovery command to. Prefers those that know every node in {@link
-     * #neverAdded}, because a member refuses a command that names a node it has never seen.
+     * The surviving members to send the disaster recovery command to. The command also names the
+     * nodes that were still being added ({@link #neverAdded}), and a member refuses a command that
+     * names a node it has never seen. So members that know all those nodes are preferred.
      */
     private List<Node> coordinators() {
         List<Node> informed =
@@ -165,12 +167,12 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
 
     /**
      * The ids of the nodes that the disaster recovery command declares lost. Normally these are the
-     * nodes in {@code stopped}.
+     * nodes in {@code stopped}, which the operator is told to stop first.
      *
-     * <p>If {@code stopped} is empty, returns the nodes that were removed from the cluster but are
-     * still voters of a group that has no majority. After an earlier disaster recovery, returns an
-     * empty list instead. Otherwise the command could name the same nodes as the earlier recovery,
-     * and the cluster would mistake the command for a retry.
+     * <p>If {@code stopped} is empty, the result is the removed members that are still voters of a
+     * group without a majority. This fallback is used only in the cluster's first disaster
+     * recovery. In a later recovery, it could name the same nodes as before, and the cluster would
+     * mistake the new command for a retry of the old command.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

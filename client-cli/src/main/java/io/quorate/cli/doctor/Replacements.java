@@ -27,9 +27,8 @@ final class Replacements {
     private Replacements() {}
 
     static List<Finding> of(ClusterView cluster) {
-        // Sort the lost members so that those that were still joining the cluster come first. The
-        // pending membership change waits for such a member, and cannot finish until the member is
-        // replaced.
+        // List first the lost members that were still joining the cluster. Such a member must be
+        // replaced before the others, because it blocks the membership change in progress.
         List<Node> lost =
                 cluster
                         .where(node -> node.stays() && (node.isLost() || isStranded(cluster, node)))
@@ -74,9 +73,10 @@ final class Replacements {
     }
 
     /**
-     * If the file {@code peers} is all that keeps a node from starting, advises moving the file
-     * away. The file stores the other members' disk ids (incarnations). The log records those ids
-     * too, so the file matters only for ids that have not reached the log yet.
+     * Advises moving the file {@code peers} out of a node's data directory, if that file is all
+     * that keeps the node from starting. The file stores the ids of the other members' disks.
+     * Losing it does little harm, because the replicated log has the same ids, except for any that
+     * have not reached the log yet.
      */
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)
@@ -92,9 +92,9 @@ final class Replacements {
     }
 
     /**
-     * Whether a member has frozen its logs (stopped accepting entries) to prepare for a failover to
-     * a standby site, although the cluster still has a majority and needs no failover. The member
-     * would wait for that failover forever, so it must be replaced.
+     * Whether a member is stuck waiting for a failover to a standby site that will never happen.
+     * The member has stopped accepting log entries to prepare for the failover, but the cluster
+     * still has a majority and needs no failover. Such a member must be replaced.
      */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
@@ -117,18 +117,19 @@ final class Replacements {
                 cluster.rings(
                         ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
-            // Add --force if at least W (the write quorum) replicas of this quorum keyspace are
-            // missing, including replicas that were missing before this change. Acknowledged writes
-            // may then be lost, so the leader would refuse the membership change without --force.
+            // Add --force if this quorum keyspace is missing W (its write quorum) or more replicas,
+            // counting those that were already missing. An acknowledged write could have been
+            // stored on only those replicas, so the leader would refuse the membership change
+            // without --force.
             forces |=
                     ring.w() > 1
                             && ring.location().getCopies() - ring.complete().size() >= ring.w();
         }
         var commands = new Commands(cluster);
         List<Action> actions = new ArrayList<>(Commands.stop(List.of(old)));
-        // If a group that is replicated on all members has no intact replica left, remove the
-        // member instead of replacing it. A new member would get an empty replica of that group,
-        // which would keep 'keyspace recover' from discarding the damaged group.
+        // Remove the lost member instead of replacing it, if a consensus group that runs on all
+        // members has no intact replica left. 'keyspace recover' discards such a group only if all
+        // its replicas are damaged, and a new member would add an empty, undamaged replica.
         boolean removes = lostGroups.stream().anyMatch(group -> !group.isPlaced());
         String id = commands.newName(old.id());
         String address = old.listing().getPeerAddress();

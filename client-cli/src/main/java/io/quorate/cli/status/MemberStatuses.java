@@ -30,11 +30,10 @@ public record MemberStatuses(List<Row> rows) {
                     .thenComparingLong(MemberStatus::commitIndex);
 
     /**
-     * The status of a member, or why there is none.
+     * The outcome of asking one member or endpoint for its status: the status, or the failure.
      *
-     * @param id the id of the member that answered or was addressed; empty for an endpoint that is
-     *     down
-     * @param address the endpoint that was asked, or the address that the member announces
+     * @param id the member's id; empty if an endpoint did not answer, so that its member is unknown
+     * @param address the endpoint that was asked, or the member's advertised address
      * @param nanos how long the response took
      */
     public record Row(
@@ -81,10 +80,10 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * Like {@code fetch}, but gets each member's status in the given consensus group. If only some
+     * Like {@link #fetch}, but gets each member's status in the given consensus group. If only some
      * members hold a replica of the group, the result covers only those members.
      *
-     * @param there a client that is bound to the group
+     * @param there a client that sends its requests to that group
      */
     public static MemberStatuses ofGroup(KvClient there, int group, List<String> endpoints) {
         Optional<List<String>> replicas = PlacedGroups.replicas(PlacedGroups.of(there), group);
@@ -115,8 +114,8 @@ public record MemberStatuses(List<Row> rows) {
 
     /**
      * An address for each member, including members that are down. Normally this is the member's
-     * advertised address. If a member is up but kvctl cannot connect to that address, the list has
-     * the address of the first member that answered instead.
+     * advertised address. If a member is up but kvctl cannot connect to its advertised address, the
+     * address of the first member that answered kvctl is substituted.
      *
      * @throws KvException if no member answers
      */

@@ -20,9 +20,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The base of all workloads of {@code kvctl verify}. It runs concurrent clients until the time is
- * over, the history (the record of their operations) reaches its size limit, or {@link #stop} is
- * called. {@code R} is the type of a run's result.
+ * The base class of all workloads of {@code kvctl verify}. Runs concurrent clients and records
+ * their operations. The run ends when its time is up, the record reaches its size limit, or {@link
+ * #stop} is called.
+ *
+ * @param <R> the type of a run's result
  */
 public abstract class WorkloadDriver<R> {
 

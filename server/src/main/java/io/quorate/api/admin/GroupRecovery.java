@@ -25,26 +25,28 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Recreates a keyspace's lost consensus groups, without their data. A group is never discarded
+ * Replaces a keyspace's lost consensus groups with new, empty groups. A group is never replaced
  * while some member might still have an undamaged replica of that group. Runs on the event loop of
- * the leader of group 1 (the metadata group).
+ * the node that leads the cluster's metadata group (group 1).
  */
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether the keyspace's lost consensus groups may be replaced with empty groups. This is
-     * always allowed if the keyspace's group has replicas on only some members. If the group has a
-     * replica on every member, it is allowed only if none of those replicas is intact.
+     * Whether the keyspace qualifies for {@link #recover}, which replaces its lost consensus groups
+     * with empty groups. A keyspace with replicas on only some members always qualifies, and {@code
+     * recover} then checks which of its groups are lost. A keyspace with a replica on every member
+     * qualifies only if all those replicas are damaged.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
     }
 
     /**
-     * Reports the keyspace's lost groups, and recreates them if {@code acceptsLoss} is true. Throws
-     * a gRPC error if the groups cannot be recreated. Also throws if a group has lost its majority
-     * but still has a replica with data, because {@code kvctl placement recover} can save that
-     * data.
+     * Reports the keyspace's lost consensus groups, and recreates them empty if {@code acceptsLoss}
+     * is true. Throws a gRPC error if the groups cannot be recreated.
+     *
+     * <p>Also throws if a group has lost its majority but still has a replica with data. The
+     * operator should then run {@code kvctl placement recover}, which keeps that data.
      */
     void recover(
             KeyspaceLocation home,
@@ -88,8 +90,9 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * A group's replica set. The set is recorded only for a group that lives on selected members.
-     * For a group that lives on all members, this builds one from the cluster's current members.
+     * The replicas that a consensus group should have. The cluster's metadata lists them only for a
+     * group that runs on a subset of the members. For a group that runs on all members, the result
+     * is built from the cluster's current members.
      */
     private ReplicaSet replicasOf(KeyspaceLocation location) {
         int copies = Math.min(cluster().voters().size(), ReplicaSet.COPIES_MAX);
@@ -162,12 +165,12 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * The revision above which a recreated consensus group must start, so that it reuses none of
-     * the lost group's revisions.
+     * An upper bound on the revisions that a lost consensus group has used. The recreated group
+     * starts above this bound, so that no revision is reused.
      *
-     * <p>Normally this is the upper bound on those revisions that the cluster's metadata group
-     * (group 1) has recorded. If an older release created the cluster, the recorded bound can be
-     * too low. The result is then the higher of that bound and a conservative estimate.
+     * <p>The bound is recorded in the cluster's metadata group (group 1). If an older release
+     * created the cluster, the recorded bound can be too low, so this method returns at least a
+     * conservative estimate.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();

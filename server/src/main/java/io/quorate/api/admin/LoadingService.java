@@ -77,8 +77,8 @@ record LoadingService(
     private static final Version REMOVED = new Version(Bytes.EMPTY, 0, 0, 0, 0);
 
     /**
-     * Builds the response to a dump request from a snapshot of the store. Runs in the thread pool
-     * for reads. The {@code owners} argument looks up the user who owns each lease.
+     * Builds the response to a dump request from {@code view}, a snapshot of the store. {@code
+     * owners} looks up the user who owns each lease. Runs in the thread pool for reads.
      */
     private interface Dump<T> {
         T read(
@@ -180,12 +180,12 @@ record LoadingService(
     }
 
     /**
-     * Whether the cluster version supports both protecting old revisions from compaction, and
-     * keeping the owners of leases when a dump is loaded.
+     * Whether the cluster version supports two features of keyspace dumps: protecting old revisions
+     * from compaction, and restoring the owners of leases when a dump is loaded.
      *
-     * <p>Each group stores its own copy of the cluster version, and a new group's copy is out of
-     * date until after its first election. So this method uses the higher of this group's copy and
-     * the copy in the metadata group (group 1).
+     * <p>Each consensus group stores its own copy of the cluster version, but a new group's copy is
+     * out of date until after its first election. So this method also reads the copy in the
+     * metadata group (group 1), and uses the higher version.
      */
     private boolean savesWhole() {
         return Math.max(first.clusterVersion(), own.clusterVersion())
@@ -193,10 +193,9 @@ record LoadingService(
     }
 
     /**
-     * Allows a dump only at the latest revision (requested as 0), or at a revision that is still
-     * readable. A revision is readable if it is not compacted, or was explicitly protected from
-     * compaction. While the group is itself being restored or imported, the revision is not
-     * checked.
+     * Checks that a dump's revision can be read. The revision must be 0 (meaning the latest), or a
+     * revision that is not compacted or was explicitly protected from compaction. This check is
+     * skipped while a restore or import is loading data into the consensus group.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {

@@ -36,16 +36,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
-     * The reduced limit on the bytes of this stream's pending requests. It applies once the node
-     * has used half of the memory that it allows for all requests. This slows down streams of
-     * batches before other calls start to fail for lack of memory.
+     * Replaces {@link #PENDING_BYTES_MAX} once the node has used half of its memory for requests.
+     * The server then stops reading this stream much sooner, so that clients that stream batches
+     * are slowed down before other calls fail for lack of memory.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
-     * The stream delays gets while this many bytes of results wait for the client to read them. The
-     * limit is small because this stream of batches can share one gRPC stream with the streams to
-     * other consensus groups. A large backlog here would delay those streams' results.
+     * Gets are delayed while the client has this many bytes of unread results. The limit is small
+     * because a client's Pipeline calls to several consensus groups can be multiplexed over one
+     * gRPC stream. A large backlog in this call would delay the results of the other calls.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 
@@ -86,9 +86,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The started gets that wait to read the store whenever there is no memory for their results.
-     * These gets read in request order, which is also the order in which results are sent.
-     * Otherwise a later get's result could take the memory that an earlier get needs.
+     * The queue of started gets whose read of the store can be postponed until there is memory for
+     * the result. These gets read in request order, because results are sent in that order.
+     * Otherwise a later get's result, which cannot be sent yet, could take the memory that an
+     * earlier get needs.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -294,9 +295,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the replica is fresh enough for a get's consistency level. Some gets are delayed
-     * whenever there is no memory for their results. Those gets read their keys in request order,
-     * so that none of them sees an older state than the get before it.
+     * Called when the replica is fresh enough for a get's consistency level, so that the get can
+     * read its key. If {@link PipelineGet#mayBeHeld} is true, the read also waits for two things:
+     * memory for its result, and the earlier gets of that kind. Reading in request order ensures
+     * that none of these gets sees an older state than the get before it.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;
@@ -344,9 +346,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Ends the stream because the operation {@code last} failed. Later writes that were already
-     * passed to the replica are stopped before they reach the log. Otherwise those writes would
-     * take effect out of order, before the client's retry of {@code last}.
+     * Ends the stream because the operation {@code last} failed. Also cancels the later writes that
+     * were passed to the replica but have not reached the log yet. The client will retry {@code
+     * last}, and those writes must not take effect before that retry.
      */
     void endAfter(PipelineStep last, StatusRuntimeException why) {
         lastIndex = Math.min(lastIndex, last.index);

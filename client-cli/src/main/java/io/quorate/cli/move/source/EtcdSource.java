@@ -36,9 +36,12 @@ public final class EtcdSource implements Source {
     private BooleanSupplier isInterrupted = () -> false;
 
     /**
-     * Creates a source that connects to etcd at its first request. The timeout is per request. To
-     * learn etcd's revision, the source reads the key {@code prefix}, since the etcd user may lack
-     * the right to read keys outside that prefix.
+     * Creates a source that does not connect to etcd until the first request.
+     *
+     * @param prefix the prefix of the keys to import. The source also reads this key to learn
+     *     etcd's current revision, because the etcd user might lack permission for any key outside
+     *     the prefix
+     * @param timeout the timeout of each request
      */
     public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {
         this.address = access.address();
@@ -82,10 +85,10 @@ public final class EtcdSource implements Source {
     }
 
     /**
-     * Whether this etcd is the source that an earlier run of the import copied from. Rereads the
-     * keys that were already copied, and compares their checksum with the checkpoint's. etcd's
-     * cluster id cannot identify the source: every etcd with the default name and peer URL has the
-     * same id.
+     * Before an import resumes, checks that this is the same etcd that the earlier run copied from.
+     * The check rereads the keys that were already copied, and compares their checksum with the
+     * checksum saved in the import's checkpoint. Comparing cluster ids would not be enough, because
+     * all etcd clusters with the default name and peer URL have the same id.
      */
     private boolean hasKeysUpTo(Position done, Bytes prefix) {
         if (done.checksum().isEmpty()) return etcd.get(done.lastKey(), done.revision()).isPresent();

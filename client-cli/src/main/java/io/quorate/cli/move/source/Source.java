@@ -12,9 +12,12 @@ import java.util.function.BooleanSupplier;
 public interface Source extends Closeable {
 
     /**
-     * An import's progress: the revision that it reads (0 if the source has none), how many entries
-     * it has processed, and the key of the last one.
+     * How far an import has got.
      *
+     * @param revision the source's revision at which the import reads; 0 if the source has no
+     *     revisions
+     * @param entries how many entries the import has processed
+     * @param lastKey the key of the last processed entry
      * @param checksum the sum of the processed entries' {@link Entry#checksum}s; empty if the
      *     import was started by an older release, which kept no checksum
      */
@@ -23,11 +26,12 @@ public interface Source extends Closeable {
     /**
      * The result of checking an import's source.
      *
-     * @param identity a text that tells this source from others, such as etcd's cluster id or a
-     *     file's size and checksum
-     * @param revision the source's latest revision; 0 if it has none
-     * @param etcdRevision the highest etcd revision that the source shows; 0 if its keys are not
-     *     from etcd
+     * @param identity a text that distinguishes this source from others, such as etcd's cluster id
+     *     or a file's size and checksum
+     * @param revision the source's latest revision; 0 if the source, such as a dump file, cannot be
+     *     read at a chosen revision
+     * @param etcdRevision the highest etcd revision found in the source, whether that is a running
+     *     etcd or a dump of etcd; 0 if the keys are not from etcd
      */
     record Checked(String identity, long revision, long etcdRevision) {}
 

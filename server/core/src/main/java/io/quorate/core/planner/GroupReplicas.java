@@ -23,11 +23,16 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Plans the work that must be done before the group's next replica move. Cancels a move that
-     * cannot finish. Also starts a due switchover, or cancels a switchover that cannot finish. A
-     * switchover transfers the group's votes to its replicas in the primary site (data center).
+     * Plans the changes that must come before the group's next replica move:
      *
-     * @return whether a new move may begin, because there is no such work and no move is running
+     * <ul>
+     *   <li>Cancel a move that cannot finish.
+     *   <li>Start a switchover, if the replicas in the primary site (data center) are due to take
+     *       over as the group's voters.
+     *   <li>Cancel a switchover that cannot finish.
+     * </ul>
+     *
+     * @return true if a new move can begin: no such change is needed, and no move is running
      */
     boolean finishOpenWork() {
         SortedSet<NodeId> voting = voting();
@@ -65,9 +70,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Whether the group is waiting to promote a replica in this site to voter, although that
-     * replica's node has been down too long. Until the replica catches up, the group can neither
-     * finish nor cancel a replica move.
+     * Whether the group is stuck promoting a replica in this site (data center) to voter, because
+     * that replica's node has been down too long. The promotion waits for the replica to catch up,
+     * and until then the group can neither finish nor cancel a replica move.
      */
     private boolean waitsForLostVoter(SortedSet<NodeId> voting) {
         SortedSet<NodeId> awaited = set.voters();
@@ -112,9 +117,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
         if (plan.isPaused()) return Optional.of(SitePlan.PAUSED);
         if (!cluster.groups().containsKey(group))
             return Optional.of("the group has no leader, or is divided: see 'kvctl digest'");
-        // During a switchover to another site (data center), a surplus replica can be due to become
-        // a learner but still vote. Do not remove that replica yet: if the switchover is cancelled,
-        // the group needs the replica's vote.
+        // Do not remove a surplus replica while a switchover (the transfer of the group's votes to
+        // another data center) is demoting that replica from voter to learner. If the switchover is
+        // cancelled, the group needs the replica's vote.
         if (move.reason() == Reason.COPIES
                 && move.from()
                         .flatMap(set::replicaOn)
