@@ -18,10 +18,12 @@ sealed interface Credential {
     record Invalid() implements Credential {}
 
     /**
-     * A verified client certificate that names a user. If no such user exists, the caller is
-     * normally anonymous. The exception is a cluster in which some user has a home keyspace (a
-     * default keyspace for that user's calls). There the certificate is refused, so that a client
-     * with the wrong certificate does not end up in the wrong keyspace.
+     * A verified client certificate, which can name a user. If the named user does not exist, the
+     * caller is treated as anonymous, with one exception.
+     *
+     * <p>If any user in the cluster has a home keyspace (a default keyspace for that user's calls),
+     * the certificate of an unknown user is refused. Otherwise a client with the wrong certificate
+     * could use the wrong keyspace without noticing.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
@@ -40,8 +42,8 @@ sealed interface Credential {
      * The claims of a token whose signature was verified.
      *
      * @param expiresMillis the expiry time, by the wall clock of the member that signed the token
-     * @param renewedUntilMillis for a sliding token (one that each use renews), its current expiry
-     *     at this member
+     * @param renewedUntilMillis the time to which this member has extended the token's expiry.
+     *     Present only for a sliding token, which is extended each time it is used
      */
     record Token(
             long epoch, Caller caller, long expiresMillis, Optional<AtomicLong> renewedUntilMillis)

@@ -23,8 +23,9 @@ final class CryptoWorker {
     /**
      * Creates a worker.
      *
-     * @param work names the thread and the kind of task, such as "passwords"
-     * @param places the most tasks that can wait in the queue
+     * @param work what the worker processes, such as "passwords". Used as the thread's name, and in
+     *     the error for a full queue
+     * @param places the queue's capacity, in tasks
      */
     CryptoWorker(String work, int places, Executor loop) {
         this.work = work;

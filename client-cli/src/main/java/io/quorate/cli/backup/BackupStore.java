@@ -42,9 +42,10 @@ import java.util.regex.Pattern;
 final class BackupStore implements AutoCloseable {
 
     /**
-     * A backup, or the leftover files of an incomplete backup. A backup has every write that was
-     * acknowledged before {@code time}, if the saving machine's clock was right.
+     * A backup, or the leftover files of an incomplete backup.
      *
+     * @param time the backup has every write that was acknowledged before this time, provided that
+     *     the clock was right on the machine that saved the backup
      * @param manifest empty if the manifest file cannot be read or is missing; release 0.4.0 wrote
      *     no manifests
      * @param isComplete whether both the data file and its checksum file exist
@@ -172,9 +173,9 @@ final class BackupStore implements AutoCloseable {
                         .ifPresent(manifest -> manifests.put(name, manifest));
             return Optional.ofNullable(manifests.get(name));
         } catch (IOException failed) {
-            // // An unreadable manifest, such as another user's, must not stop kvctl from saving a
-            // new backup. The manifest's own backup is listed as of unknown origin, and is not
-            // deleted.
+            // Carry on, so that an unreadable manifest (another user's file, for example) does not
+            // stop kvctl from saving a new backup. The backup that this manifest describes is
+            // listed with an unknown origin, and kvctl refuses to delete it.
             unreadable.put(name, failed);
             return Optional.empty();
         }
@@ -273,9 +274,11 @@ final class BackupStore implements AutoCloseable {
     }
 
     /**
-     * Deletes the given backups and leftovers, which must come from the last listing. Returns the
-     * names of the complete backups among them. Each backup's checksum file is deleted first, so
-     * that a partly deleted backup does not count as complete. The manifest is deleted last.
+     * Deletes the given backups, complete or not, and returns the names of those that were
+     * complete. The entries must come from the latest call of {@link #list}.
+     *
+     * <p>Each backup's checksum file is deleted first, so that a partly deleted backup does not
+     * count as complete. The manifest is deleted last.
      */
     List<String> delete(List<Entry> entries) throws IOException {
         for (Entry entry : entries) requireReadableManifest(entry);
@@ -290,9 +293,9 @@ final class BackupStore implements AutoCloseable {
     }
 
     /**
-     * Refuses to delete a backup whose manifest could not be downloaded. Only the manifest says
-     * which cluster a backup comes from, so the backup might be the newest backup of a running
-     * cluster.
+     * Refuses to delete a backup whose manifest could not be downloaded. Without the manifest,
+     * kvctl cannot tell which cluster the backup comes from, and so might delete a running
+     * cluster's newest backup.
      */
     private void requireReadableManifest(Entry entry) throws IOException {
         IOException failed = unreadable.get(entry.name());

@@ -15,11 +15,11 @@ import java.util.TreeSet;
 
 /**
  * The options that all commands inherit. A command rejects any of these options that it does not
- * use, because ignoring an option can do harm. For example, 'delete --revision 2 k' would delete
- * the current value, which the user did not mean.
+ * use, because ignoring an option can do harm. For example, if 'delete --revision 2 k' ignored
+ * {@code --revision}, it would delete the current value, which the user did not mean.
  *
- * <p>These unused options are still accepted, because scripts set them for all commands and
- * ignoring them is harmless:
+ * <p>Scripts set some options for all commands, and ignoring those is harmless. So a command
+ * accepts the following even if it does not use them:
  *
  * <ul>
  *   <li>values from environment variables;

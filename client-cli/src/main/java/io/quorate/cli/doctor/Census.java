@@ -189,9 +189,9 @@ final class Census {
     }
 
     /**
-     * Whether some node refuses member {@code id} because that member has lost its data (was
-     * wiped). Always false if the member itself has answered the doctor and runs on a data
-     * directory that the cluster has accepted.
+     * Whether some node refuses to talk to member {@code id} because that member has lost its data.
+     * Such a report is ignored if the member itself has answered the doctor, and says that the
+     * cluster has accepted its current data directory.
      */
     private boolean isRefused(String id) {
         boolean isEstablished =
@@ -211,9 +211,9 @@ final class Census {
     }
 
     /**
-     * Whether a data directory that {@code kvd --inspect} examined has none of its member's data.
-     * That is so if the directory is empty or missing, or if a peer has found that the directory is
-     * not the one that the member had before.
+     * Whether a {@code kvd --inspect} report shows that a member has lost all its data. That is so
+     * if the data directory is empty or missing, or if a peer has detected that the member's
+     * original directory was replaced.
      */
     static boolean isEmpty(DirectoryReport report) {
         return report.getContent() == DirectoryContent.DIRECTORY_CONTENT_EMPTY
@@ -222,9 +222,9 @@ final class Census {
     }
 
     /**
-     * Whether a data directory that {@code kvd --inspect} examined is so damaged that its node can
-     * never serve again. Damage to the store that holds the cluster's metadata (group 1) counts
-     * only if no node has answered the doctor. Otherwise a running member could repair that store.
+     * Whether a {@code kvd --inspect} report shows damage so severe that the node can never serve
+     * again. A running member could repair a damaged store of group 1 (the cluster's metadata). So
+     * such damage counts as permanent only if no node has answered the doctor.
      */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)

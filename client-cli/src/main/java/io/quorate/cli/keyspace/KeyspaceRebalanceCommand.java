@@ -81,10 +81,16 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     }
 
     /**
-     * Maps each member that is eligible to hold replicas to its zone. A member is eligible if it is
-     * in a site that has voters, is not being drained, and is up or already holds a replica.
-     * Learners can be eligible too. Empty if the cluster does not use replica placement ({@code
-     * kvctl placement}) for quorum keyspaces.
+     * The zone of each member that can hold replicas. Empty if the cluster does not place the
+     * replicas of quorum keyspaces with {@code kvctl placement}.
+     *
+     * <p>A member, whether voter or learner, can hold replicas if all of these are true:
+     *
+     * <ul>
+     *   <li>Its site (data center) has at least one voter.
+     *   <li>It is not being drained.
+     *   <li>It is up, or already holds a replica.
+     * </ul>
      */
     private static Optional<Map<String, String>> zonesWithPlacement(KvClient client) {
         Placement.Status status;

@@ -121,9 +121,9 @@ record KeyspacesService(
         Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
-                    // Check whether the keyspace exists before placing its partitions. An existing
-                    // keyspace's replicas may already fill the members, and placing would then fail
-                    // with "no room" instead of "exists".
+                    // Check that the name is free before choosing members for the partitions. If
+                    // the keyspace already exists, its own replicas might fill the members, and the
+                    // client would get the misleading error "no room" instead of "exists".
                     catalog.requireNoPartitions(keyspace.getName());
                     List<Route.InGroup> groups =
                             placement
@@ -188,8 +188,9 @@ record KeyspacesService(
     }
 
     /**
-     * Creates a keyspace that has its own consensus group or is leaderless. Does a linearizable
-     * read first, because a member that has just started may not know the cluster's version yet.
+     * Creates a keyspace that has its own consensus group or is leaderless. Creation depends on the
+     * cluster's version, which a member that has just started might not know yet. So this method
+     * first catches up by a linearizable read.
      */
     private void createOutsideFirstGroup(
             CreateKeyspaceRequest request,
@@ -327,9 +328,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps a call to replace the keyspace description in its response with {@code keyspace}. The
-     * original description comes from the metadata group (group 1), which does not count the keys
-     * that another group stores, and so would wrongly show zero keys.
+     * Wraps {@code call} so that its response describes the keyspace as {@code keyspace}. The
+     * unwrapped response would wrongly show zero keys, because it comes from the metadata group
+     * (group 1), which does not count the keys that another group stores.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {
@@ -371,7 +372,7 @@ record KeyspacesService(
     /**
      * Looks up a keyspace's id by name, and passes the id to {@code then}.
      *
-     * @param others looks up the name if this group does not store a keyspace of that name
+     * @param others a fallback lookup, used if this consensus group stores no keyspace of that name
      */
     private void resolveName(
             String name,

@@ -45,9 +45,9 @@ record MembershipSafetyChecks(
     /**
      * Proposes a membership change, unless the change would make a keyspace unavailable.
      *
-     * <p>The check skips group 1, the consensus group that stores the membership, and so also the
-     * keyspaces stored in that group. Group 1's consensus engine makes its own check that the
-     * change is valid and leaves the group a quorum.
+     * <p>Keyspaces in group 1, the consensus group that stores the membership, are not checked
+     * here. That group's consensus engine itself rejects a change that is invalid or would leave
+     * the group without a quorum.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         requireReadable(change);

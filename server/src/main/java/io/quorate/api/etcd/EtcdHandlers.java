@@ -195,8 +195,9 @@ final class EtcdHandlers {
     }
 
     /**
-     * Registers a unary method that reads without needing a leader. Like {@link #ofData}, but each
-     * call first waits for {@link ReplicaWaits#isAdmittedLocally}.
+     * Registers a unary read method that needs no leader. If this member has just started, each
+     * call first waits for the member to catch up, but the wait can end sooner than for other
+     * methods: see {@link ReplicaWaits#isAdmittedLocally}.
      */
     private <Q, A extends Message> void ofLocalData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
@@ -209,8 +210,10 @@ final class EtcdHandlers {
     }
 
     /**
-     * Registers a method that changes users or roles. Unlike etcd, Quorate has users only while
-     * authentication is on. So a call of this method may first turn authentication on.
+     * Registers a method that changes users or roles. etcd allows such changes while authentication
+     * is off, but Quorate does not. So if authentication is off, the call first turns it on in open
+     * mode, where anonymous callers have the root role. That step is skipped if {@code canSucceed}
+     * says that the change would fail anyway.
      */
     private <Q, A extends Message> void ofAccounts(
             MethodDescriptor<Q, A> method,

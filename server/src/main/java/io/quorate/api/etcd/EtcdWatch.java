@@ -61,8 +61,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private long heldBytes;
 
     /**
-     * The bytes of buffered events that are not yet reported to {@link #partial}. That object
-     * limits the memory used for revisions that have not fully arrived.
+     * The size of the buffered events that {@link #partial} does not count yet. {@code partial}
+     * limits how much memory watches use while they wait for the rest of a revision's events.
      */
     private long unreportedBytes;
 
@@ -118,10 +118,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * Whether a watch that failed to open should be retried after an election. Opening a watch
-     * needs a leader to confirm the caller's permissions. Without the retry, a short election would
-     * give the client a "no leader" error. etcd's Go client reopens a watch after other errors, but
-     * never after that error.
+     * Whether a watch that failed to open should wait for a leader election and then try again.
+     * Opening a watch needs a leader, to confirm the caller's permissions. Without the retry, even
+     * a short election would give the client a "no leader" error, and etcd's Go client never
+     * reopens a watch after that particular error.
      */
     private boolean waitsForElection(ErrorDetail refusal) {
         return !isCreated
@@ -189,8 +189,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * The watch that is next to send on this stream. If any watch has sent only some fragments of a
-     * response, that watch is next. Otherwise this watch is next.
+     * The watch whose turn it is to send on the shared gRPC stream. That is this watch, unless
+     * another watch is partway through sending a response in fragments.
      */
     EtcdWatch nextToSend() {
         return stream.nextToSend(this);

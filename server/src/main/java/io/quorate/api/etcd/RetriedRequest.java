@@ -40,8 +40,8 @@ import java.util.function.Predicate;
  * One request to Quorate's API on behalf of an etcd client. This class sets each attempt's timeout,
  * and decides after which failures a retry is safe. Runs on the event loop.
  *
- * <p>The request's result is the last response read. Responses are read until the call ends, or
- * until the predicate {@code goesOn} returns false for a response.
+ * <p>A streaming request can have several responses. This class reads them until the stream ends or
+ * the predicate {@code goesOn} returns false. The last response read is the request's result.
  */
 final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
 
@@ -73,9 +73,10 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private final BooleanSupplier isNextLocal;
 
     /**
-     * Whether this request joins or leaves a lock's queue while a member may run release 0.4.0.
-     * Such a member breaks the rules of {@link EtcdLockWaiter}. So if this request were repeated,
-     * one call could remove the key with which another call of the same lease holds the lock.
+     * Whether this request joins or leaves a lock's queue while some member might still run release
+     * 0.4.0. Repeating the request is then unsafe. Lock calls with the same lease share one key in
+     * the queue, and 0.4.0 lacks the safeguards for that key (see {@link EtcdLockWaiter}). One call
+     * could therefore delete the key while another call holds the lock.
      */
     private final boolean mayMeetOldLockCall;
 
@@ -218,8 +219,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * One attempt's timeout. Empty for a call that can be forwarded to another member. Also empty
-     * for gets, range reads and reads of the local replica, which have their own timeout.
+     * The timeout of one attempt, or empty if other code enforces a timeout. That is the case for
+     * gets, range reads, reads of the local replica, and calls that can be forwarded to another
+     * member.
      */
     private Optional<Long> timeoutMillis() {
         // A call that can be forwarded to another member needs no timeout here. The replica that
@@ -237,13 +239,14 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this request concerns a key that is already in a lock's queue: it either waits for
-     * the key to get the lock, or removes the key. Such a request is retried without a time limit
-     * while the cluster elects a leader.
+     * Whether this request is for a key that is already in a lock's queue. Such a request is
+     * retried without a time limit while the cluster elects a leader. There are two kinds:
      *
-     * <p>A waiting request keeps waiting because it does so in etcd. A removal must not give up,
-     * because the key of a failed call would then stay in the queue, and would get the lock
-     * although no client is waiting for it.
+     * <ul>
+     *   <li>A wait for the key to get the lock. In etcd, too, this wait outlasts an election.
+     *   <li>The removal of the key after its Lock call has failed. If the removal gave up, the key
+     *       would eventually get the lock, although no client is waiting for it.
+     * </ul>
      */
     private boolean isQueuedForLock() {
         return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
@@ -269,12 +272,13 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
 
     /**
      * Whether to retry after this failure. A write that was refused as OVERLOADED is usually not
-     * retried, because its client may have given up. There are two exceptions:
+     * retried, because its client might have given up already. There are two exceptions:
      *
      * <ul>
      *   <li>The write was refused only because a cross-group transaction has locked its key.
-     *   <li>The write removes a failed call's key from a lock's queue. No client would retry that
-     *       removal, so it also waits until a full disk has space again.
+     *   <li>The write cleans up after a failed Lock call, by removing that call's key from the
+     *       lock's queue. No client would repeat this cleanup, so it is retried here, even after a
+     *       "no space" error.
      * </ul>
      */
     private boolean isTransient(ErrorDetail detail) {

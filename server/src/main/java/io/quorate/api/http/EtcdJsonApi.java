@@ -44,8 +44,9 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
     private static final int BODY_BYTES_MAX = 3 << 20;
 
     /**
-     * Matches the path prefix: {@code /v3/}, or in older clients {@code /v3alpha/} or {@code
-     * /v3beta/}. Older clients also put {@code kv/} before {@code lease/}.
+     * Matches the prefix of an etcd URL path: {@code /v3/}, or from older clients {@code /v3alpha/}
+     * or {@code /v3beta/}. In an old lease path such as {@code /v3/kv/lease/revoke}, the extra
+     * {@code kv/} also counts as prefix.
      */
     private static final Pattern PREFIX = Pattern.compile("^/v3(alpha|beta)?/(kv/(?=lease/))?");
 
@@ -270,11 +271,11 @@ record EtcdJsonApi(String version, BooleanSupplier isCatchingUp) implements Http
     }
 
     /**
-     * Answers {@code /version} and {@code /health}. Like gRPC's health check, they need no
-     * credential.
+     * Answers {@code /version} and {@code /health}. Like gRPC's health check, these endpoints need
+     * no credential.
      *
-     * @param isSerializable whether the probe only asks if this member responds, with or without a
-     *     leader
+     * @param isSerializable whether the URL has {@code serializable=true}. If so, {@code /health}
+     *     reports this member as healthy whenever it can respond, even without a leader
      */
     private record Probe(
             boolean isVersion, boolean isSerializable, boolean isCatchingUp, String version)

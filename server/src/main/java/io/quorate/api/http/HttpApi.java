@@ -43,10 +43,12 @@ interface HttpApi {
     }
 
     /**
-     * An HTTP header's value, for gRPC metadata. Throws unless the value is printable ASCII. An
-     * overlong value is truncated to one byte more than the longest valid authorization header. The
-     * truncated value fits into the metadata but is still invalid, so authentication refuses and
-     * logs it like any other bad credential.
+     * Reads an HTTP header, to be copied into gRPC metadata. Throws unless the value is printable
+     * ASCII.
+     *
+     * <p>An overlong value is truncated so that it fits into the metadata, but is left one byte
+     * longer than any valid authorization header. Authentication therefore still refuses the value,
+     * and logs it like any other bad credential.
      */
     static Optional<String> header(HttpRequest request, String name) {
         return Optional.ofNullable(request.headers().get(name)).map(value -> checked(name, value));

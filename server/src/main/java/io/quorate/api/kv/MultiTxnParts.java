@@ -31,16 +31,19 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The parts of one multi-keyspace transaction, one part per keyspace. To build the command, this
- * class splits each part by partition, and merges the pieces that belong to the same group. It
- * later splits the outcome back into one result per part.
+ * Regroups a multi-keyspace transaction by consensus group. The client's request has one part per
+ * keyspace, but the replicated command needs one part per group. So this class splits each
+ * keyspace's part by partition, and merges the pieces that belong to the same group. It also
+ * converts the command's outcome back into one result per keyspace.
  */
 final class MultiTxnParts {
 
     /**
-     * The group, id and partitioning of a keyspace that the transaction uses.
+     * Where one of the transaction's keyspaces is stored.
      *
-     * @param group the keyspace's group; for a partitioned keyspace, the group of partition 0
+     * @param group the keyspace's consensus group; for a partitioned keyspace, the group of
+     *     partition 0
+     * @param keyspace the keyspace's id
      */
     record Place(GroupId group, int keyspace, Optional<Partitioner> partitioner) {
 
@@ -60,13 +63,13 @@ final class MultiTxnParts {
     }
 
     /**
-     * The compares and operations that run in one consensus group, out of one part of the request.
-     * (The request has one part per keyspace.) A piece is the whole part, unless the keyspace is
-     * partitioned.
+     * A transaction's compares and operations for one keyspace in one consensus group. The request
+     * has one part per keyspace. A part becomes a single piece, or one piece per partition that it
+     * uses if the keyspace is partitioned.
      *
-     * @param position the part's index in the request
-     * @param compares for each compare of {@code txn}, its index in the original part
-     * @param operations for each success operation of {@code txn}, its index in the original part
+     * @param position the index in the request of the part that this piece comes from
+     * @param compares for each compare of {@code txn}, its index in that part
+     * @param operations for each success operation of {@code txn}, its index in that part
      */
     private record Piece(
             int position,
@@ -79,9 +82,8 @@ final class MultiTxnParts {
     private final MultiTxnRequest request;
 
     /**
-     * The transaction's compares and operations. Each part of the request (one keyspace) yields one
-     * piece for each consensus group that the part uses. Sorted by group, and within a group in
-     * request order.
+     * The transaction's compares and operations, divided by keyspace and consensus group. Sorted by
+     * group, and within a group in request order.
      */
     private final List<Piece> pieces = new ArrayList<>();
 
@@ -131,8 +133,9 @@ final class MultiTxnParts {
     }
 
     /**
-     * The name of the first keyspace in the request that has keys in the transaction's coordinator.
-     * The coordinator is the lowest-numbered consensus group that the transaction uses.
+     * The name of a keyspace in the consensus group that coordinates the transaction, which is the
+     * lowest-numbered group involved. If the request uses several keyspaces in that group, returns
+     * the first.
      */
     String firstKeyspace() {
         return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));

@@ -24,18 +24,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Handles the calls of old clients to a partitioned keyspace. A client older than release 0.4.0
- * sends a request to partition 0 when it means the whole keyspace. A 0.4.0 client sends the
- * identical request when it means partition 0 alone. The server cannot tell the two apart, so it
- * must give a response that is correct for both, or fail the call. Later clients avoid the
- * ambiguity by setting {@code knows_partitions} in their requests. Runs on the event loop.
+ * Handles calls to a partitioned keyspace from clients of release 0.4.0 or older. Runs on the event
+ * loop.
+ *
+ * <p>Such a client's request to partition 0 is ambiguous. Before 0.4.0 it means the whole keyspace,
+ * and in 0.4.0 it means partition 0 alone. The server cannot tell which release sent the request.
+ * So the server gives a response that is correct for both meanings, or else fails the call. Newer
+ * clients avoid the ambiguity by setting {@code knows_partitions} in their requests.
  */
 final class OldClientCalls {
 
     /**
-     * The delay between retries of an old client's get. Old clients take revision 0 to mean that
-     * the whole keyspace is empty. So this class advances a never-written partition to revision 1,
-     * and retries the get until the replica has applied that change.
+     * The delay between retries of a get while the replica still reports revision 0. Clients of
+     * release 0.4.0 or older would take that revision to mean that the whole keyspace is empty.
      */
     private static final long RETRY_MILLIS = 25;
 
@@ -78,14 +79,14 @@ final class OldClientCalls {
     }
 
     /**
-     * Serves a get so that the response has a revision above 0, because an old kvctl takes revision
-     * 0 to mean an empty keyspace. If the partition was never written, this method advances the
-     * partition to revision 1, and repeats the get. If a write reaches the partition first, the
-     * attempt to advance the revision does nothing.
+     * Serves a get without ever reporting revision 0, which an old kvctl takes to mean that the
+     * whole keyspace is empty. If the key's partition is still at revision 0, this method advances
+     * the partition to revision 1 and repeats the get. The advance has no effect if a write reaches
+     * the partition first.
      *
-     * <p>Reporting revision 1 without advancing the partition would be wrong. The partition's first
-     * write would then also get revision 1, and a watch that starts after the reported revision
-     * would miss that write.
+     * <p>It would be wrong to just report revision 1 and leave the partition at 0. The partition's
+     * first write would then get revision 1 too, and a client that watches from revision 2 would
+     * miss that write.
      */
     private void get(SplitCall<GetResponse> call, GroupId group, GetRequest request) {
         var skip = SkipRevisionsRequest.newBuilder().setRevision(1).build();
@@ -137,8 +138,9 @@ final class OldClientCalls {
     }
 
     /**
-     * Responds with the leases of partition 0. Fails the call if any other partition has leases,
-     * because it is unknown whether the old client means partition 0 or the whole keyspace.
+     * Lists the leases of a partitioned keyspace for a client of release 0.4.0 or older. That
+     * client might be asking about partition 0 or about the whole keyspace. The two answers differ
+     * if any other partition has leases, so the call then fails.
      */
     private static void listLeases(
             SplitCall<ListLeasesResponse> call,

@@ -12,16 +12,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A workaround for Java clients older than 0.5.0 that describe a keyspace which was created with an
- * initial revision above 0. Until the keyspace's first write, the response reports revision 0, as a
- * 0.4.0 server does. Given the true revision, a kvctl older than 0.5.0 would conclude that the
- * keyspace has been written to, and would refuse an import that preserves revisions.
+ * A describe-keyspace call from a Java client older than 0.5.0, which needs a workaround.
+ *
+ * <p>A keyspace can be created with an initial revision above 0. A kvctl older than 0.5.0 takes any
+ * revision above 0 to mean that the keyspace has been written to, and then refuses an import that
+ * preserves revisions. So until the keyspace's first write, this class reports revision 0, as a
+ * 0.4.0 server does.
  *
  * <p>The workaround applies only to requests that go to group 1 (the metadata group) and have no
- * {@code context} field. Clients send two other kinds of describe request, and both get the true
- * revision. The first kind looks up which group holds the keyspace, and has a {@code context}. The
- * second kind comes from a client-side cache, and goes to the keyspace's own group. The cache would
- * interpret a lower revision as lost writes.
+ * {@code context} field. These other describe requests get the true revision:
+ *
+ * <ul>
+ *   <li>A lookup of which group holds the keyspace. That request has a {@code context}.
+ *   <li>A request from a client-side cache, which goes to the keyspace's own group. If the cache
+ *       saw revision 0, it would conclude that writes were lost.
+ * </ul>
  */
 record OldDescribeCall(Supplier<Directory> directory, DescribeKeyspaceRequest request) {
 

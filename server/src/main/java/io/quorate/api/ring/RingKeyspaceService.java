@@ -42,13 +42,12 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
      * replica.
      *
-     * <p>The caller passes in the keyspace's settings, because the replica's own copy can be stale.
-     * A change of the settings is applied first by the consensus group that holds the cluster's
-     * metadata (group 1), and reaches the replica a moment later.
+     * <p>The caller passes in the keyspace's settings, because the replica's own copy can be stale:
+     * a change reaches the cluster's metadata (group 1) first, and the replica a moment later.
      *
      * @param keyspace supplies the keyspace's limits
-     * @param decided the replicas and quorum settings that group 1 has recorded, if known. They are
-     *     used if they are newer than the replica's copy
+     * @param decided the replica set and quorum settings in the cluster's metadata, if known. Used
+     *     only if newer than the replica's copy
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {

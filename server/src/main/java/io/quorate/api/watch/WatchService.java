@@ -32,10 +32,9 @@ import java.util.function.IntFunction;
 public final class WatchService implements WatchGrpc.AsyncService {
 
     /**
-     * Lets the etcd API ask a watch for a progress notification. The etcd API stores a callback
-     * under this context key. When this service opens a watch, it calls the callback with a {@code
-     * Runnable}. Whenever the etcd API runs that {@code Runnable}, the watch soon sends a progress
-     * notification.
+     * Lets the etcd API request progress notifications from a watch. Before it opens a watch, the
+     * etcd API stores a callback under this context key. This service passes the callback a
+     * {@code Runnable}, which the etcd API keeps and runs whenever it wants a notification.
      */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});

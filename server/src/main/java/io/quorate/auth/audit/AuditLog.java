@@ -7,11 +7,12 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AuditLog {
 
     /**
-     * The limit on the heap used to remember operations whose audit lines are not written yet. It
-     * applies to pipelines (streaming RPCs that carry batches of operations). An operation is
-     * logged only when its result arrives, and a follower that forwards a pipeline can receive many
-     * operations before the first result. Operations beyond the limit get no audit line, and are
-     * counted as lost lines.
+     * The most heap that operations can use while they wait to be written to the audit log.
+     * Operations beyond the limit are not logged, and are counted as lost audit lines.
+     *
+     * <p>The limit applies to the streaming {@code Pipeline} RPC, which carries batches of
+     * operations. An operation is logged only when its result arrives. A follower that forwards the
+     * stream can receive many operations before the first result.
      */
     private static final long PENDING_BYTES_MAX = 16 << 20;
 

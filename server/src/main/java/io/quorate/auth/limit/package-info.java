@@ -1,6 +1,6 @@
 /**
- * The per-user rate and resource limits at one member. This package must not know how callers are
- * authorized, or any service.
+ * The per-user rate and resource limits at one member. This package must not depend on any service,
+ * or on how callers are authorized.
  *
  * <p>Start reading at {@link io.quorate.auth.limit.UserLimiter}, then {@code UserUsage}.
  */
