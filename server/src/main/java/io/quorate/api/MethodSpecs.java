@@ -271,8 +271,9 @@ public final class MethodSpecs {
     }
 
     /**
-     * Routes a put by its keyspace, unless the put has a lease. A lease id is valid only in the
-     * consensus group that granted the lease, so the client must name that group in a header.
+     * Routes a put by its keyspace, unless the put has a lease. A put with a lease goes to the
+     * consensus group that the client names in a header, because a lease id is valid only in the
+     * group that granted the lease.
      */
     private static Target targetOfPut(PutRequest put) {
         return put.getLease() == 0 ? Target.of(put.getContext()) : Target.NONE;

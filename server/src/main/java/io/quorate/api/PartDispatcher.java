@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Routes the parts of a split call. A split call is a client call that the server divides into one
- * inner call (a part) per partition. The {@link Dispatcher} has already authenticated, audited and
- * counted the client's call, so those steps are not repeated for the parts. Runs on the event loop.
+ * Routes the inner calls (parts) into which the server splits a client's call, one for each
+ * partition. The parts are not authenticated, audited or counted, because the {@link Dispatcher}
+ * has already done that for the client's call. Runs on the event loop.
  */
 public record PartDispatcher(Router router, Forwarder forwarder) {
 

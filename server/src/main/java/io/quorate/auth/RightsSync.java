@@ -12,15 +12,21 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks how up to date this node's copy of the users and rights is. Refreshes it by catching up
- * with the leader of group 1, which stores them. Runs on the event loop.
+ * Brings this node's replica of a consensus group up to date, by a linearizable read. Runs on the
+ * event loop.
+ *
+ * <p>Access control uses this class for the metadata group (group 1), which stores the users and
+ * their rights, and also asks it whether those rights are too stale to trust. The server of etcd's
+ * API uses this class for other groups too.
  */
 public final class RightsSync {
 
     public interface Listener {
         /**
-         * Called when the attempt to catch up ends. {@code isCurrent} says whether this node now
-         * has every change of users and rights committed before the attempt was requested.
+         * Called when the attempt to catch up ends.
+         *
+         * @param isCurrent whether this node's replica has now applied every write that was
+         *     committed before {@code catchUp} was called
          */
         void caughtUp(boolean isCurrent);
     }
@@ -32,8 +38,8 @@ public final class RightsSync {
     private static final int WAITING_MAX = 2_048;
 
     /**
-     * The limit on the total bytes of streamed requests that wait while this node fetches the
-     * latest users and rights from the leader. No other memory limit covers these requests. The
+     * The limit on the total size of the requests that wait for this node to catch up with the
+     * leader. It is needed for requests on streaming calls, which no other memory limit covers. The
      * total can exceed this limit by one request.
      */
     static final int WAITING_BYTES_MAX = 4 << 20;
@@ -50,8 +56,10 @@ public final class RightsSync {
     private volatile boolean isTooStale;
 
     /**
-     * @param staleMax how long the node keeps authorizing calls while group 1, which stores the
-     *     users, has no leader; empty for no limit
+     * @param firstGroup posts to the local replica that is to catch up. Despite the name, the
+     *     replica can belong to any consensus group
+     * @param staleMax how long the node keeps trusting its copy of the users and rights while the
+     *     group has no leader; empty for no limit
      */
     public RightsSync(
             Executor loop,
@@ -66,16 +74,17 @@ public final class RightsSync {
     }
 
     /**
-     * Brings this node's users and permissions up to date, by a linearizable read of group 1, which
-     * stores them. All callers that ask while a read is in flight share the next read, so denied
-     * calls cannot flood the replica's queue.
+     * Brings this node's replica up to date by a linearizable read, and then calls the listener.
+     * All callers that ask while a read is in flight share the next read, so even a flood of
+     * callers cannot fill the replica's queue.
      */
     public void catchUp(Listener listener) {
         catchUp(0, listener);
     }
 
     /**
-     * Catches up with group 1, which stores users and roles, and then calls the listener.
+     * Brings this node's replica up to date, and then calls the listener. If too many callers or
+     * bytes are already waiting, tells the listener at once that the attempt failed.
      *
      * @param bytes the size of the request that the listener keeps in memory while it waits
      */
@@ -99,8 +108,9 @@ public final class RightsSync {
     }
 
     /**
-     * Notifies the listeners in a later task, because the other groups on this node learn the new
-     * rights only at the end of the current event loop iteration.
+     * Notifies the listeners that the read has ended, but only in a later task of the event loop.
+     * The read may have brought new user rights, and this node's other consensus groups do not see
+     * those rights until the current loop iteration ends.
      */
     private void ended(List<Listener> asked, boolean isCurrent) {
         loop.execute(() -> {

@@ -29,9 +29,10 @@ final class NewestBackup {
      * empty in two cases:
      *
      * <ul>
-     *   <li>The backups come from unrelated or forked histories (timelines of a cluster's data).
-     *   <li>There are several backups, and the last has no manifest and a timestamp in the future.
-     *       Without a manifest, only the timestamp can order a backup.
+     *   <li>Another backup is not an earlier state of the same data. For example, it comes from
+     *       another cluster, or has writes that a restore discarded.
+     *   <li>There are several backups, and the last has no manifest, so only its timestamp shows
+     *       its age. But that timestamp is in the future, and cannot be trusted.
      * </ul>
      *
      * @param backups oldest first, and at least one
@@ -49,9 +50,9 @@ final class NewestBackup {
     private static boolean precedes(Entry backup, Entry last, List<Entry> all) {
         BackupManifest newest = last.manifest().orElseThrow();
         if (backup.manifest().isEmpty()) {
-            // A backup without a manifest comes from an old release. Such a backup counts as older
-            // than the last backup only if the cluster once ran an old release, and the backup's
-            // timestamp is earlier than that of every backup with a manifest.
+            // Only old releases saved backups without a manifest. So this backup precedes the last
+            // backup only if the cluster was upgraded from such a release, and this backup was
+            // saved before all backups that have a manifest.
             return isUpgraded(newest)
                     && all.stream()
                             .filter(entry -> entry.manifest().isPresent())
@@ -67,19 +68,17 @@ final class NewestBackup {
     }
 
     /**
-     * Whether {@code newest} is a later state of the same data as {@code earlier}, so that a
-     * restore should prefer {@code newest}.
+     * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
+     * earlier}, and is therefore the better one to restore.
      *
      * <p>Each restore or failover begins a new timeline of the data, which branches off the old
-     * timeline at some revision. If {@code earlier} is from an old timeline, the result is false in
-     * two cases:
+     * timeline. A backup from an old timeline precedes {@code newest}, except in two cases:
      *
      * <ul>
-     *   <li>{@code earlier} was saved after the new timeline's first backup, which shows that the
-     *       old cluster kept running.
-     *   <li>The old timeline ended with a restore, and {@code earlier} has writes from after the
-     *       restored revision. This does not apply to a failover, because there the same cluster
-     *       continued, even if it lost writes.
+     *   <li>The backup was saved after the first backup of {@code newest}'s timeline. This shows
+     *       that the old cluster kept running.
+     *   <li>The backup has writes that a restore discarded, by going back to a lower revision.
+     *       Writes that a failover lost do not matter here, because the same cluster continued.
      * </ul>
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
@@ -93,8 +92,9 @@ final class NewestBackup {
     }
 
     /**
-     * Whether {@code newest} is a later state of the same data as {@code earlier}, whose history
-     * (timeline) has no id. Only the cluster ids and the revisions can decide that.
+     * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
+     * earlier}. Used when {@code earlier} lacks the id that tells which timeline of the data it
+     * comes from, so this method compares cluster ids and revisions instead.
      */
     private static boolean precedesWithoutId(BackupManifest earlier, BackupManifest newest) {
         List<History> lineage = newest.lineage();

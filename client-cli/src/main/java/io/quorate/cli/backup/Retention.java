@@ -26,16 +26,16 @@ final class Retention {
     private final List<Entry> own;
 
     /**
-     * The backup manifests that record a rollback of the cluster's disks to an older state. The
-     * {@code forks} field of each manifest lists the earlier backups that hold writes lost in the
-     * rollback.
+     * The manifests of the backups that were saved after the cluster's disks were rolled back to an
+     * older state. Each of these manifests lists, in {@code forks}, the earlier backups that hold
+     * writes which the rollback lost.
      */
     private final List<BackupManifest> afterForks;
 
     /**
-     * @param cluster the cluster's past and current timelines (histories), and its current
-     *     revision. That revision must not be lower than the revision of the cluster's newest
-     *     backup
+     * @param cluster the cluster's revision and its timelines (each restore or failover begins a
+     *     new timeline). The revision must be at least that of the cluster's newest backup, or that
+     *     backup will seem to hold writes that the cluster has lost
      * @param entries the backups and the leftovers of failed uploads, oldest first
      */
     Retention(Lineage cluster, List<Entry> entries) {
@@ -65,17 +65,18 @@ final class Retention {
     }
 
     /**
-     * Whether the cluster's current history (timeline) has an id. Backups are matched to the
-     * cluster by that id, so without an id no backup counts as the cluster's own.
+     * Whether the cluster has a history id, which identifies the timeline of its data since the
+     * last restore or failover. Backups are matched to the cluster by that id, so without an id no
+     * backup counts as the cluster's own.
      */
     boolean hasId() {
         return !history().equals(BackupManifest.UNKNOWN);
     }
 
     /**
-     * Whether a backup belongs to the cluster's current history (timeline). False if the backup has
-     * a higher revision than the cluster: the cluster's disks must then have been rolled back since
-     * the backup was saved.
+     * Whether a backup was saved from this cluster since its last restore or failover, and holds no
+     * writes that the cluster has lost. A backup with a higher revision than the cluster's holds
+     * lost writes: the cluster's disks must have been rolled back after the backup was saved.
      */
     private boolean isCurrent(Entry entry) {
         return hasId()
@@ -85,12 +86,12 @@ final class Retention {
     }
 
     /**
-     * Whether a backup was saved by this cluster before a failover. Such a backup counts as the
-     * cluster's own, so {@code --keep} can delete it.
+     * Whether a backup from before a failover counts as this cluster's own, which allows {@code
+     * kvctl backup save --keep} to delete the backup.
      *
-     * <p>A failover is a standby's promotion, a recovery from a lost majority, or the loss of a
-     * group or of replicas. Each failover begins a new timeline, which the code calls a history. A
-     * backup of an old timeline qualifies only if:
+     * <p>A failover is a standby site's promotion, a recovery from a lost majority, or the loss of
+     * a group or of replicas. Each failover begins a new timeline of the data (a {@code History}).
+     * A backup from an old timeline of this cluster counts only if all of these hold:
      *
      * <ul>
      *   <li>Every later timeline began with a failover, and not, for example, with a restore.
@@ -152,12 +153,11 @@ final class Retention {
 
     /**
      * Finds the backups that hold writes which the cluster lost when its disks were rolled back to
-     * an older state. Considers only backups of the cluster's current timeline (history).
+     * an older state. Considers only backups saved since the last restore or failover.
      *
-     * <p>Right after a rollback, such a backup can be recognized by a revision higher than the
-     * cluster's. But new writes soon raise the cluster's revision past the backup's. So each new
-     * manifest records the backups that were found, and the result also includes the backups that
-     * earlier manifests have recorded.
+     * <p>Such a backup has a higher revision than the cluster, but only until new writes raise the
+     * cluster's revision. So the result is stored in the next backup's manifest, and this method
+     * also returns the backups that earlier manifests list.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
@@ -190,9 +190,10 @@ final class Retention {
     }
 
     /**
-     * The history (timeline) ids of the backups that are not this cluster's own. kvctl suggests
-     * these ids for {@code kvctl backup delete --history}. The current history's id is omitted,
-     * since deleting by that id would delete current backups too.
+     * The ids that kvctl suggests for {@code kvctl backup delete --history}, so that the operator
+     * can delete the backups that are not this cluster's own. Each id names one timeline of a
+     * cluster's data. Omits the id of this cluster's current timeline, since deleting by that id
+     * would delete current backups too.
      */
     List<String> foreignHistories() {
         return foreign().stream()
@@ -203,9 +204,9 @@ final class Retention {
     }
 
     /**
-     * The entries that have expired. The backup {@code newest} is kept, and so are the cluster's
-     * {@code count - 1} backups before it. All older backups of this cluster expire, as do the
-     * older leftovers of its failed uploads.
+     * The backups and leftovers of failed uploads that are old enough to delete. The cluster's last
+     * {@code count} backups up to and including {@code newest} are kept. The cluster's entries that
+     * are older than all the kept backups have expired.
      */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();

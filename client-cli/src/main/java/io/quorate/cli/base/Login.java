@@ -32,8 +32,8 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * This login as environment variables. A setting that the login lacks gets an empty value,
-     * which hides the variable that the process may have inherited.
+     * This login as environment variables. A setting that the login lacks becomes an empty
+     * variable, in order to override any value inherited from the parent process.
      */
     Map<String, String> environment() {
         return Map.of(
@@ -43,10 +43,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Completes a login from kvctl's contexts file with the password file that the environment
-     * names. The password file is added only if this login has a user but no password file, and the
-     * environment does not name a different user. Any other secret in the environment is assumed to
-     * be for another cluster, and is ignored.
+     * Adds the password file from the environment variables to this login, which comes from kvctl's
+     * contexts file. Does so only if this login has a user but no password file, and the
+     * environment does not name a different user. In all other cases the environment's password
+     * file or key file is ignored, because it is probably meant for another cluster.
      *
      * @param variables the login from the environment variables
      */

@@ -122,9 +122,8 @@ public final class RingWrites {
     }
 
     /**
-     * Changes one key, and retries after an unknown outcome. A retry is safe, because making the
-     * same change twice gives the same values. A write to a counter is not retried, because the
-     * increment could be counted twice.
+     * Changes one key, and retries after an unknown outcome unless the key is a counter. A repeated
+     * increment could be counted twice, whereas repeating any other change leaves the same values.
      */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
         for (int attempts = 1; ; attempts++) {
@@ -144,9 +143,9 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. If the call fails with OVERLOADED, but a concurrent call has succeeded in the
-     * meantime, tries again. All calls share the user's rate limit, so the failed call may only
-     * have lost a race for it.
+     * Makes a call, and retries it after OVERLOADED as long as other calls keep succeeding. This
+     * writer's concurrent calls share the user's rate limit, so OVERLOADED may only mean that the
+     * other calls used up the allowance first.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

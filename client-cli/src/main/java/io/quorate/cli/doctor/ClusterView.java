@@ -115,10 +115,11 @@ final class ClusterView {
     }
 
     /**
-     * Whether a node has answered the doctor and still takes part in replication. A removed node
-     * usually takes part too, because it may still vote and transfer its data. The exceptions are a
-     * removed node that is fenced (serves only eventually consistent reads), and a removed node
-     * that has missed a disaster recovery or a standby site's promotion.
+     * Whether a node has answered the doctor and still takes part in replication.
+     *
+     * <p>Even a node that was removed from the cluster can take part, by voting and by transferring
+     * its data. A removed node no longer takes part if it is fenced (serves only eventually
+     * consistent reads), or if it has missed a disaster recovery or a standby site's promotion.
      */
     boolean takesPart(Node node) {
         return node.isUp()
@@ -157,8 +158,9 @@ final class ClusterView {
     }
 
     /**
-     * Whether the best-informed node has any entry in the log of the cluster's metadata group
-     * (group 1). A node with an empty log knows only the initial membership.
+     * Whether the node with the most up-to-date member list has any log entry in the metadata group
+     * (group 1), which stores that list. With an empty log, the node knows only the members that
+     * the cluster was first started with.
      */
     boolean hasLog() {
         return !groups.isEmpty() && census.reference().getGroups(0).getLastIndex() > 0;

@@ -6,11 +6,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The endpoints that do not answer, and that are not the known address of a member. Such an
- * endpoint may belong to a recently added member that the surviving members never heard of. That
- * member's disk may have writes that the survivors lack.
+ * The addresses in {@code --endpoints} that do not answer, and that cannot be matched to a known
+ * member. Such an address might belong to a recently added member that the surviving members never
+ * heard of. That member's disk might have writes that the survivors lack.
  *
- * @param candidates the absent nodes to which these addresses may belong
+ * @param candidates the ids of the known but absent nodes, which might own these addresses
  */
 record SilentEndpoints(List<String> addresses, List<String> candidates) {
 
@@ -29,10 +29,10 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // If any endpoint is a member's advertised address, assume that the operator gave
-        // advertised addresses for all members. An endpoint that does not answer can then be
-        // matched to its member by address. Otherwise the endpoints could be aliases, so guard()
-        // can only compare two counts: endpoints that do not answer, and absent nodes.
+        // Rule out the unresponsive endpoints that belong to known members. This works only if the
+        // operator gave the members' advertised addresses, which is assumed if at least one
+        // endpoint is such an address. Otherwise the endpoints could be aliases, and guard() can
+        // only compare the number of unresponsive endpoints with the number of absent nodes.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -44,11 +44,12 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
     }
 
     /**
-     * Guards the doctor's advice to give up on absent members, because an endpoint that does not
-     * answer could be an unknown member with newer data. If such endpoints outnumber the absent
-     * nodes, prepends a step that starts all nodes. Otherwise the doctor assumes that the endpoints
-     * belong to the absent nodes, and each step that loses data gets a warning that states this
-     * assumption.
+     * Adds a precaution to the doctor's advice, because an endpoint that does not answer could be
+     * an unknown member with newer data.
+     *
+     * <p>If there are more such endpoints than known absent nodes, the advice gets a new first
+     * step: start all nodes. Otherwise each step that loses data gets a warning that the doctor
+     * assumes these endpoints to be the known absent nodes.
      */
     List<Step> guard(List<Step> steps) {
         if (addresses.isEmpty()) return steps;

@@ -64,8 +64,9 @@ final class KeyspaceFormatter {
     }
 
     /**
-     * Wraps a result in a {@code KeyspaceState}, with defaults for what the result lacks: no
-     * restore or import in progress, and no size limit on the MVCC history.
+     * Converts a {@code KeyspaceResult} to the more detailed {@code KeyspaceState}. The extra
+     * fields get defaults: no partitions, no restore or import in progress, and no size limit on
+     * the MVCC history.
      */
     static KeyspaceState state(KeyspaceResult result) {
         return new KeyspaceState(

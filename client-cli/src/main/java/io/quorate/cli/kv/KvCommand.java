@@ -58,9 +58,9 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs the given function against one partition of the keyspace: the partition that the given
-     * consensus group stores. If {@code store} is a session, the function runs in that session and
-     * advances the session token.
+     * Runs {@code work} against only the partition that consensus group {@code group} stores. If
+     * {@code store} is a session, {@code work} gets that session's guarantees, and its reads and
+     * writes are recorded in that session's token.
      */
     final <T> T inPartition(Kv store, int group, Function<Kv, T> work) {
         KvClient partition = client.onlyPartitionIn(group);

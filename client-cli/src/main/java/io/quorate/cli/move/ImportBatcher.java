@@ -22,12 +22,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Stores imported keys in batches, one batch at a time, so an import can resume after the last
- * finished batch. If the input repeats a key, the last value wins; but if the keyspace's values are
- * sets, the key gets the elements of all its entries.
+ * Stores imported keys in batches. Only one batch is written at a time, so that an import can
+ * resume after the last finished batch.
  *
  * <p>A batch is one transaction, or one transaction per partition. A quorum (Dynamo-style) keyspace
  * has no transactions, so there a batch is stored with plain writes.
+ *
+ * <p>If the input repeats a key, the last value wins. The exception is a keyspace whose values are
+ * sets, where all the values become elements of the key's set.
  */
 final class ImportBatcher {
 
@@ -60,8 +62,10 @@ final class ImportBatcher {
     private boolean hasPartialBatch;
 
     /**
-     * Registers the client for exactly-once writes, so that a transaction with a lost response can
-     * be retried. {@code settled} receives each entry's outcome, in order, once it is certain.
+     * Creates a batcher. Unless the target is a quorum keyspace, the batcher uses exactly-once
+     * writes, so that it can safely retry a transaction whose response was lost.
+     *
+     * @param settled called for each entry, in input order, once the entry's outcome is certain
      */
     ImportBatcher(
             KvClient client,
@@ -95,8 +99,8 @@ final class ImportBatcher {
     }
 
     /**
-     * Records that an earlier run of this import already stored a key. If the key holds a set,
-     * later lines then add to that set instead of replacing it.
+     * Takes note of an entry that an earlier run of this import already handled. If that entry
+     * stored a set, later entries for the same key must add to the set instead of replacing it.
      */
     void skip(Entry entry) {
         if (policy.of(entry) == KeyOutcome.STORED) begunSets.add(entry.key());

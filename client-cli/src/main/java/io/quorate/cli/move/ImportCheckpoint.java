@@ -69,10 +69,12 @@ record ImportCheckpoint(Path file, String task, KeyspaceHistory history) {
     }
 
     /**
-     * Whether a checkpoint was saved on the keyspace's current timeline, that is, with no restore,
-     * failover or wipe since. Checkpoints of release 0.4.0 record only the cluster's epoch, which
-     * rises at each restore or failover, so only the epoch is compared. Checkpoints of older
-     * releases record nothing about the timeline, and are accepted.
+     * Whether the target keyspace has had no restore, failover or wipe since the checkpoint was
+     * saved.
+     *
+     * <p>Old checkpoints allow less checking. A checkpoint from release 0.4.0 records only the
+     * cluster's epoch, a number that rises at each restore or failover. A checkpoint from an even
+     * older release records nothing to compare, and is always accepted.
      */
     private boolean isOfThisHistory(JsonFields saved) throws JsonProcessingException {
         Optional<KeyspaceHistory> earlier = KeyspaceHistory.read(saved);

@@ -59,8 +59,9 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // Begin with a dry run. A failed dry run needs no special handling, because it leaves the
-        // members as they were. The real run below stops the members from accepting log entries.
+        // Begin with a dry run, which changes nothing, so a failure here is an ordinary error. A
+        // failure of the real run below needs its own report, because the members may already have
+        // stopped accepting log entries.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {
@@ -90,10 +91,11 @@ public final class RecoverCommand extends Subcommand {
     }
 
     /**
-     * Recovers the cluster from the loss of a majority of its members. Retries, because the first
-     * attempt can fail even when nothing is wrong. Each attempt begins by telling the remaining
-     * members to accept no more log entries. A member that is the only voter of a group then
-     * restarts, and that restart makes the attempt fail.
+     * Recovers the cluster from the loss of a majority of its members.
+     *
+     * <p>Retries, because the first attempt can fail even when nothing is wrong. The attempt tells
+     * the surviving members to stop accepting log entries. A member that is the only voter of a
+     * consensus group reacts by restarting, which interrupts the attempt.
      */
     private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;

@@ -112,9 +112,9 @@ record VerifyReport(
     }
 
     /**
-     * The operations to show with an anomaly, in the order in which they began. The list has the
-     * operations that the checker names. For each read among those, it also has two writes: the
-     * write of the value that was read, and the last write acknowledged before the read.
+     * The operations to show with an anomaly, in the order in which they began. These are the
+     * operations that the checker reported, plus two writes for each reported read: the write whose
+     * value the read returned, and the last write of that key acknowledged before the read.
      */
     private List<Operation> excerpt(Anomaly anomaly) {
         var shown = new TreeMap<Integer, Operation>();

@@ -27,10 +27,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes have reported about their consensus groups and rings (the replica sets of quorum
- * keyspaces), over several rounds of polling. A member counts as caught up once it has applied what
- * was committed at the first round. Later commits are ignored, because the members of a busy group
- * are never all at the same index.
+ * What the nodes have reported about their consensus groups and quorum keyspaces, over several
+ * rounds of polling.
+ *
+ * <p>A member counts as caught up in a group once it has applied the log entries that were
+ * committed at the time of the first round. Later commits are ignored, because the members of a
+ * busy group are never all at the same index.
  */
 final class ClusterSurvey {
 
@@ -118,14 +120,14 @@ final class ClusterSurvey {
     }
 
     /**
-     * The availability of a ring (the replicas of one quorum keyspace).
+     * The availability of a quorum keyspace, whose replicas {@code ring} lists.
      *
-     * <p>A node that runs an older release does not report which rings it serves. Such a node is
-     * assumed to serve the ring if it has fully joined, unless {@code peers} says that it is not
-     * serving.
+     * <p>A node that runs an older release does not report which quorum keyspaces it serves. Such a
+     * node is assumed to serve this keyspace if its replica has finished joining, unless {@code
+     * peers} shows that the replica is not serving.
      *
-     * @param peers what the local replica knows about the other replicas; empty if this node has no
-     *     replica
+     * @param peers what this node's replica knows about the other replicas; empty if this node has
+     *     no replica
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));
@@ -144,9 +146,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether none of these nodes has usable data for the group. At least one of the nodes must
-     * report a corrupt replica. Every other node must report a corrupt replica too, or an empty
-     * replica that has not joined the group yet.
+     * Whether corruption has left these nodes without usable data for the group. True if at least
+     * one node reports a corrupt replica, and each of the other nodes reports either a corrupt
+     * replica or an empty replica that has not joined the group yet.
      */
     boolean areAllDamaged(Set<NodeId> nodes, GroupId id) {
         SortedSet<NodeId> unusable =

@@ -14,13 +14,13 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * What the services of all groups share.
+ * The dependencies that the gRPC services of all groups on this node share.
  *
  * @param pool runs range reads; must not be the event loop
  * @param backups the rate limit shared by all clients that save snapshots
  * @param calls is notified of the calls that clients make
- * @param pausedNanos how long the event loop has recently been paused, for example by garbage
- *     collection. A request that is read now may have waited that long in its socket
+ * @param pausedNanos the length of the event loop's recent pause, such as for garbage collection. A
+ *     request that the node reads now may already have waited that long in its socket
  * @param diskBytes the size of the data directory's file system when the node started
  */
 public record ServiceContext(

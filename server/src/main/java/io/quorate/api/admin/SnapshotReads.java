@@ -15,16 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Routes a backup client's calls to read or release a snapshot. Each call goes to the service that
- * took the snapshot, and not through the usual routing by group. So a backup can continue after the
- * replica that it copies has moved to another member. Runs on the event loop.
+ * Routes the calls with which a backup client reads or releases a snapshot. Other calls are routed
+ * to a current replica of their group, but these go to the service on this node that took the
+ * snapshot. So a running backup can finish even if the replica moves to another member. Runs on the
+ * event loop.
  */
 public final class SnapshotReads {
 
     /**
-     * The maintenance services of this node, one for each consensus group and each quorum keyspace.
-     * The first is the service of the metadata group (group 1), which also handles the calls that
-     * name an unknown snapshot.
+     * This node's services that take snapshots, one for each consensus group and each quorum
+     * keyspace. A call that names an unknown snapshot goes to the first service in the list, which
+     * belongs to the metadata group (group 1).
      */
     private final List<MaintenanceService> services = new ArrayList<>();
 

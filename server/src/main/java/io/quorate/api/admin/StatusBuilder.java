@@ -91,10 +91,11 @@ record StatusBuilder(
     }
 
     /**
-     * The members' names and client addresses, and nothing else.
+     * Lists the members, with only their names and client addresses filled in.
      *
-     * @param port the name of a keyspace. If present, each address is instead that of the member's
-     *     dedicated etcd port for this keyspace. A member without such a port gets an empty address
+     * @param port empty for the normal client addresses. Otherwise the name of a keyspace, to get
+     *     the address of the port on which each member serves etcd's API for that keyspace. A
+     *     member without such a port gets an empty address
      */
     List<Member> clientAddresses(Optional<String> port) {
         List<Member> members = new ArrayList<>();
@@ -155,9 +156,9 @@ record StatusBuilder(
     }
 
     /**
-     * A node's peer address, taken from the member list of group 1, which has all members of the
-     * cluster. This is needed for a group that lives on only some members, because such a group's
-     * own member list has no addresses.
+     * Looks up a node's peer address in the metadata group (group 1), which lists all members of
+     * the cluster. A group with replicas on only some members needs this lookup, because its own
+     * member list has no addresses.
      */
     private String peerAddress(NodeId node) {
         return localGroups
@@ -200,9 +201,9 @@ record StatusBuilder(
     }
 
     /**
-     * The phase of the current membership change. The consensus group that holds the cluster's
-     * member list (group 1) reports "settled" only after this node's other groups have completed
-     * the change too. Groups that run on only some members are not waited for.
+     * The phase of this group's membership change. The metadata group (group 1) speaks for the
+     * whole cluster, so it reports "settled" only after this node's other groups have completed the
+     * change too. That check skips groups that have replicas on only some members.
      */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {

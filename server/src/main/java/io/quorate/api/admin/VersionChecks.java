@@ -16,18 +16,19 @@ record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
     }
 
     /**
-     * Throws a gRPC error unless all members support TTLs, counters, sets, limits and alterations
-     * in quorum keyspaces ({@link ClusterVersion#WITH_RING_TYPES}).
+     * Throws a gRPC error unless all members support these features of quorum keyspaces: TTLs,
+     * counters, sets, limits, and changing a keyspace's settings ({@link
+     * ClusterVersion#WITH_RING_TYPES}).
      */
     void requireRingTypes(String feature) {
         require(feature, ClusterVersion.WITH_RING_TYPES);
     }
 
     /**
-     * Throws a gRPC error unless the cluster version is at least {@link
-     * ClusterVersion#WITH_TENANTS}. Each group stores its own copy of the cluster version, and a
-     * new group's copy is out of date until shortly after its first election. So it is enough if
-     * the copy in group 1 (the metadata group) is new enough.
+     * Throws a gRPC error unless all members support tenants ({@link ClusterVersion#WITH_TENANTS}).
+     * Accepts the cluster version stored in either this group or the metadata group (group 1),
+     * because a new group's copy of the version is out of date until shortly after its first
+     * election.
      */
     void requireTenants(String feature) {
         if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)

@@ -143,9 +143,9 @@ final class PortServices {
     }
 
     /**
-     * Creates the limiter for unauthenticated callers of Quorate's API. The limiter covers only the
-     * methods that are open to everyone. All other methods refuse an unauthenticated caller before
-     * reading the request.
+     * Creates the interceptor that limits the memory used by unauthenticated callers of Quorate's
+     * API. The limit covers only the methods that need no login. All other methods refuse an
+     * unauthenticated caller before reading the request.
      */
     private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
         return new UnauthenticatedLimiter(
@@ -160,10 +160,9 @@ final class PortServices {
     }
 
     /**
-     * Creates the limiter for unauthenticated callers of etcd's API and of {@code
-     * MultiplexService}, which carries many streams of batched operations over one gRPC stream.
-     * Both services need the limiter because they read a request before its caller is
-     * authenticated.
+     * Creates the interceptor that limits the memory used by unauthenticated callers of etcd's API
+     * and of {@code MultiplexService} (many streams of batches over one gRPC stream). Both services
+     * need this limit because they read a request before they authenticate its caller.
      */
     private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {
         return new UnauthenticatedLimiter(

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Streams the current leader of an election to one client. It reads the queue of candidates, sends
- * the leader, and watches the leader's key for a change. While there is no leader, it watches the
- * whole queue. If the client stops reading, the next read of the queue waits until the client is
- * ready. Runs on the event loop, except for the reads of the queue.
+ * Streams the current leader of an election to one client. The observer reads the queue of
+ * candidates, sends the leader, and starts over when the leader's key changes. While there is no
+ * leader, any change to the queue makes it start over. The observer pauses while the client is not
+ * reading its responses. Runs on the event loop, except for the reads of the queue.
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 

@@ -35,8 +35,8 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         void changed();
 
         /**
-         * Called when watched keys have changed, but {@link #matches} accepts none of the changes.
-         * The timer for {@link #idle} restarts.
+         * Called when watched keys have changed, but the listener is not waiting for any of those
+         * changes ({@link #matches} is false). The watch stays open, and its idle timer restarts.
          *
          * @param through the revision up to which the watch has now seen all changes
          */

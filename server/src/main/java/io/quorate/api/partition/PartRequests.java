@@ -20,8 +20,9 @@ final class PartRequests {
     private final PartitionedKeyspace keyspace;
 
     /**
-     * The revision at which to read each partition, from the {@code revisions} token that the
-     * client copied from an earlier response; empty to read the latest state.
+     * The revision at which the client wants to read each partition; empty to read the latest
+     * state. The client gives these revisions by copying the {@code revisions} token of an earlier
+     * response into its request.
      */
     private final SortedMap<GroupId, Long> given;
 
@@ -33,9 +34,9 @@ final class PartRequests {
     }
 
     /**
-     * The groups of the partitions to read. Omits any partition that the client wants to read at
-     * revision 0. The partition had no keys at that revision, and in a request, revision 0 would
-     * mean the latest revision.
+     * The consensus groups of the partitions to read. Skips a partition that the client wants to
+     * read at revision 0, when the partition was still empty. A request for revision 0 would
+     * instead return the partition's latest keys.
      */
     List<GroupId> groups() {
         return keyspace.groups().stream()

@@ -26,9 +26,8 @@ final class ObjectDump {
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease", MORE_VALUES);
 
     /**
-     * The most bytes that a dump is allowed to hold for the concurrent values (siblings) of one
-     * key. The limit rejects no importable key, because no quorum keyspace accepts that much for a
-     * key.
+     * The limit on the total size of one key's concurrent values (siblings) in a dump. It is more
+     * than any quorum keyspace accepts for a key, so it rejects nothing that could be imported.
      */
     private static final int SIBLING_BYTES_MAX = 8 << 20;
 

@@ -22,8 +22,9 @@ public interface TtlLookup {
     Optional<KeyValue> latest(Bytes key);
 
     /**
-     * The time to live for a key whose lease the source store does not find. The lease has either
-     * expired or is hidden from this user. By default, the key counts as expired.
+     * The time to live for a key that still exists, but whose lease the source store does not find.
+     * Either the lease has expired, or this user is not allowed to see the lease. By default, the
+     * key counts as expired.
      */
     default KeyTtl ofHiddenLease(long lease) {
         return new KeyTtl.Left(0, "");
@@ -48,10 +49,10 @@ public interface TtlLookup {
     }
 
     /**
-     * Finds the TTL of a key that is being copied, when the key's lease was not found. The lease
-     * may have ended since the key was read, so this reads the key again. A key that is gone has
-     * expired. A key that was put again gets its new TTL, or an unknown TTL if its new lease has
-     * ended too.
+     * Finds the TTL of a key whose lease the source store did not find. The lease may have ended
+     * after the key was read, so this method reads the key again. If the key is gone, it counts as
+     * expired. If the key now has another lease, the result is that lease's TTL, or unknown if that
+     * lease is not found either.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());
