@@ -48,8 +48,9 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Whether this call could have a default keyspace for its requests that name none. True if the
-     * call has the keyspace header, or at least one user has their own default ("home") keyspace.
+     * Whether a keyspace might be selected for those of this call's requests that do not name one.
+     * True if the call has the keyspace header, or if any user of the cluster has their own default
+     * ("home") keyspace.
      */
     boolean isPossible() {
         return isPossible;
@@ -67,9 +68,11 @@ final class KeyspaceSelection {
 
     /**
      * The error that tells the client to name the keyspace in its request; empty if no name is
-     * needed. Some clients, such as the Java client, choose the consensus group themselves. They
-     * send every request without a keyspace name to the default group (group 1). That is the wrong
-     * group if the user's own default ("home") keyspace is stored in another group.
+     * needed.
+     *
+     * <p>Some clients, such as the Java client, route requests to consensus groups themselves. They
+     * send a request without a keyspace name to group 1, the group of the cluster's default
+     * keyspace. That is wrong for a user whose own default ("home") keyspace is in another group.
      */
     Optional<StatusRuntimeException> whyMustBeNamed() {
         return needsName

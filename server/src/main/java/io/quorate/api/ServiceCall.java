@@ -46,9 +46,9 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * Wraps a call. The service's code will run with {@code context} as its gRPC context.
      *
-     * @param whenRetryable the executor that closes the call when the service fails the call with
-     *     {@code UNAUTHENTICATED}. The executor can delay the closing until this node's list of
-     *     users is up to date, so that the client's retry does not fail for the same reason
+     * @param whenRetryable sends the error if the service fails the call with {@code
+     *     UNAUTHENTICATED}. This executor can hold the error back until this node's list of users
+     *     is up to date, so that the client's retry does not fail for the same reason
      */
     ServiceCall(ServerCall<Q, A> call, Context context, Executor whenRetryable) {
         super(call);
@@ -80,7 +80,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
      * Starts the service. A gRPC error from {@code starter} or from the service fails the call.
      *
      * @param starter starts the service, and returns the service's listener
-     * @param arrived passes that listener the call's events that have arrived so far
+     * @param arrived is given that listener, and replays to it the events (such as request
+     *     messages) that arrived before the service started
      */
     void start(Supplier<Listener<Q>> starter, Consumer<Listener<Q>> arrived) {
         Context before = context.attach();
@@ -117,7 +118,7 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * The tracker that counts this call toward its user's limits.
      *
-     * @param first supplies the tracker if this call has none yet. The tracker is then kept
+     * @param first creates the tracker if this call has none yet. The result is stored for reuse
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();
@@ -135,8 +136,8 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /**
      * Tells the service that the call has completed, and stops counting the call toward its user's
-     * limits. The service has already closed the call, so its callback runs without the call's gRPC
-     * context.
+     * limits. The service's {@code onComplete} runs without the call's gRPC context, which is not
+     * needed once the service has closed the call.
      */
     void completed() {
         if (service.isPresent()) service.get().onComplete();

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 public final class LeaseIdConverter implements ITypeConverter<Long> {
 
     /**
-     * Matches an id in etcdctl's format of 16 hex digits. The id must contain a letter or begin
-     * with a zero. Otherwise it could be one of kvctl's decimal ids.
+     * Matches a lease id in etcdctl's format of 16 hex digits. To match, the id must contain a
+     * letter or begin with a zero, because any other 16 digits could be one of kvctl's decimal ids.
      */
     private static final Pattern OF_ETCDCTL = Pattern.compile("(?=0|.*[a-f])[0-9a-f]{16}");
 

@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 final class LostMajority {
 
     /**
-     * The first cluster version with two improvements to the recovery from a lost majority. The
-     * recovery keeps uncommitted log entries, and it is available even if the cluster does not use
-     * automatic replica placement.
+     * The first cluster version in which the disaster recovery from a lost majority keeps
+     * uncommitted log entries. From this version on, that recovery is also available in clusters
+     * that do not use automatic replica placement.
      */
     static final int VERSION_WITH_SAFE_RECOVERY = 10;
 
@@ -80,9 +80,10 @@ final class LostMajority {
     }
 
     /**
-     * Advice to export keys from a running member whose replica of the metadata group (group 1) is
-     * corrupt; empty if there is no such member that a restart would help. After a restart, the
-     * corrupt store serves requests again until a read hits the damaged data.
+     * Advice to rescue keys before a restore, by exporting them from a running member whose replica
+     * of the metadata group (group 1) is corrupt. This works because, after a restart, a corrupt
+     * store serves requests until a read hits the damaged data. Empty if no member can be used in
+     * this way.
      */
     private static Optional<String> exportBeforeRestore(ClusterView cluster) {
         List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
@@ -96,9 +97,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member has hit damaged data although it runs with {@code --scrub-rate 0} (no
-     * background scan for damage). The doctor's recovery steps use that flag to keep a damaged
-     * member running. The flag has not helped this member, so those steps may fail.
+     * Whether a member has hit damaged data even with its background scan for damage turned off
+     * ({@code --scrub-rate 0}). The doctor's disaster recovery steps turn the scan off to keep a
+     * damaged member running. If that has already failed to help, those steps could fail too.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -106,8 +107,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether all data was lost with the members declared gone: every remaining member has a new,
-     * empty data directory, and could only start an empty cluster.
+     * Whether the only members with data were those that the operator has declared permanently lost
+     * ({@code --gone}). Every remaining member then has a new, empty data directory, and could only
+     * start an empty cluster.
      */
     private static boolean hasOnlyEmptyMembers(ClusterView cluster) {
         return !cluster.hasLog()
@@ -139,8 +141,9 @@ final class LostMajority {
     }
 
     /**
-     * The ways in which the running members of each site (data center) can continue the cluster: by
-     * a recovery without the lost members, or by promoting their standby site to primary.
+     * The disaster recoveries that running members can carry out. The members of each site (data
+     * center) can either drop the lost members from the cluster or, if the site is a standby,
+     * promote it to primary.
      */
     private List<Survivors> onlineWays() {
         List<Survivors> ways = new ArrayList<>();
@@ -157,10 +160,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code way}, a recovery or a standby promotion, keeps {@code node} in the cluster and
-     * is a better choice than restarting that node with {@code kvd --sole-survivor}. The drawback
-     * of {@code --sole-survivor} is that the operator must run three commands on the node's
-     * machine.
+     * Whether {@code way}, a disaster recovery or a standby promotion, is better for {@code node}
+     * than a restart as a one-member cluster ({@code kvd --sole-survivor}). Always false if {@code
+     * way} drops the node from the cluster. The drawback of the restart is that the operator must
+     * run three commands on the node's machine.
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;
@@ -171,9 +174,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a group has a damaged replica that its other replicas will repair. A repair needs a
-     * leader in the group. If the group has enough voters but no leader yet, the repair is still
-     * expected, provided that the cluster's metadata group (group 1) has a majority.
+     * Whether a group has a damaged replica that the group's other replicas will repair. A repair
+     * needs a leader. A group with enough voters but no leader is expected to elect one, provided
+     * that group 1, which stores the cluster's metadata, has a majority.
      */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())
@@ -202,8 +205,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member with damaged stores could, after a restart, take part in a recovery from a
-     * lost majority. The stores would open again, and work until something reads the damaged data.
+     * Whether restarting a member with damaged stores would let it take part in the disaster
+     * recovery from a lost majority. That requires each damaged store to open again. Such a store
+     * then works until a read hits the damaged data.
      */
     private static boolean opensAgain(Node node) {
         return hasLog(node)
@@ -215,9 +219,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code node} is the only running member, and has a corrupt replica of a group other
-     * than the metadata group (group 1). Even after a restart it may be unable to take part in an
-     * online recovery, so the advice is to start it with {@code kvd --sole-survivor}.
+     * Whether {@code node} is the only running member, and has a corrupt replica, while its replica
+     * of the metadata group (group 1) is intact. Disaster recovery through the running node could
+     * fail even after a restart. So the doctor advises starting the node as a one-member cluster,
+     * with {@code kvd --sole-survivor}.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
@@ -231,9 +236,10 @@ final class LostMajority {
     }
 
     /**
-     * The way in which {@code site} can continue the cluster: a recovery from the lost majority, or
-     * a promotion from standby to primary. Only the site's running members that match {@code
-     * takesPart} are kept. Empty if neither way is possible.
+     * How the members of {@code site} (a data center) can continue the cluster: by dropping the
+     * lost members, or by promoting the site from standby to primary. Empty if neither is possible.
+     *
+     * @param takesPart selects which of the site's running members stay in the cluster
      */
     private Optional<Survivors> inSite(String site, Predicate<Node> takesPart) {
         List<Node> members = cluster.membersOf(site);
@@ -254,9 +260,8 @@ final class LostMajority {
 
     /**
      * Whether the node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
-     * If the cluster keeps some keyspaces on only a subset of its members, kvd allows this restart
-     * only as a last resort: the node must be too damaged for an online recovery from the lost
-     * majority.
+     * If some keyspaces are stored on only a subset of the members, kvd allows this restart only as
+     * a last resort, for a node that is too damaged for the usual, online disaster recovery.
      */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))

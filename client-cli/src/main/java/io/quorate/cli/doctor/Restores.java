@@ -23,10 +23,10 @@ final class Restores {
     private Restores() {}
 
     /**
-     * Chooses the backup to restore: the latest backup from this cluster's current timeline, or
-     * from an ancestor of that timeline. Each restore or loss of data starts a new timeline, which
-     * the code calls a "history". If no node has a log that identifies the cluster, chooses the
-     * newest backup of any cluster.
+     * Chooses the backup to restore: the latest one from this cluster's past. Each restore or loss
+     * of data starts a new timeline (a "history" in the code), and backups from both the current
+     * timeline and its ancestors qualify. If no node has a log from which to identify the cluster,
+     * chooses the newest backup, whichever cluster it came from.
      */
     static Optional<StoredBackups.Summary> choose(ClusterView cluster) {
         if (cluster.facts.backups().isEmpty()) return Optional.empty();
@@ -34,10 +34,10 @@ final class Restores {
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // If the cluster's timeline ids are unknown, as with 'kvd --inspect' reports, match the
-        // backup by cluster id. That is weak evidence, because a wiped and recreated cluster has
-        // the same cluster id. So add a second check: a cluster whose version is too old to create
-        // timeline ids cannot be the source of a backup that has them.
+        // Backups are normally matched by timeline id (a "history"), which changes with each
+        // restore. 'kvd --inspect' reports lack these ids. Without them, accept the newest backup
+        // if it has this cluster's id. But a wiped and recreated cluster keeps its id, so also
+        // reject a backup that has timeline ids if this cluster is too old to create them.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -61,9 +61,9 @@ final class Restores {
     }
 
     /**
-     * Whether a backup is from this cluster's own past. If this cluster was restored from a backup
-     * of an original cluster, the original may have kept running. The original's later backups are
-     * not part of this cluster's past.
+     * Whether a backup is from this cluster's own past. For example, if this cluster was restored
+     * from Monday's backup of a cluster that kept running, Monday's backup qualifies, but that
+     * other cluster's Tuesday backup does not.
      */
     private static boolean precedes(StoredBackups.Source backup, ClusterView cluster) {
         MemberFacts own = cluster.census.reference();
@@ -323,9 +323,9 @@ final class Restores {
         if (group.replicas().isEmpty()) {
             Collections.addAll(actions, delete, new Action.MustFinish());
         } else {
-            // A damaged group cannot be deleted until 'keyspace recover' has recreated it empty.
-            // The recreated group accepts writes, and the delete would lose those writes. So stop
-            // the clients first.
+            // A damaged group can be deleted only after 'keyspace recover' has recreated it empty.
+            // Stop the clients first: any writes that the recreated group accepted would be lost in
+            // the delete.
             var stopClients = new Action.StopClients(List.of(name));
             Collections.addAll(actions, stopClients, recover, new Action.MustFinish(), delete);
         }
@@ -346,11 +346,13 @@ final class Restores {
     }
 
     /**
-     * The keyspaces in which restoring {@code groups} may leave cross-group transactions partly
-     * applied. Normally the result is based on the cluster's record of which groups have shared a
-     * transaction. A restore, disaster recovery or standby promotion of the cluster erases that
-     * record. After such an event (the epoch is then above 0), the result is the keyspaces of all
-     * consensus groups.
+     * The keyspaces in which restoring {@code groups} could leave a cross-group transaction partly
+     * applied.
+     *
+     * <p>The cluster records which consensus groups have shared a transaction, and that record
+     * normally gives the answer. But an earlier restore, disaster recovery or standby promotion
+     * (shown by an epoch above 0) has erased the record. In that case, the keyspaces of all
+     * consensus groups are returned.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

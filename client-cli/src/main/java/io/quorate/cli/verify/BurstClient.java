@@ -75,9 +75,9 @@ final class BurstClient {
     }
 
     /**
-     * Tests exactly-once writes by creating keys, each on condition that it is absent. If the
-     * cluster applied a retried write twice, the second attempt would find the key, and the history
-     * would show a failed condition.
+     * Tests exactly-once writes by creating keys, each on condition that the key is absent. If the
+     * cluster applied a retried write twice, the second attempt would find the key. The checkers
+     * would then see a failed condition that no other write explains.
      */
     void createExactlyOnce() {
         registered().ifPresent(this::create);
@@ -126,9 +126,9 @@ final class BurstClient {
     }
 
     /**
-     * Whether to make this write large. In an overload test, every second write is large, because
-     * an overloaded leader may refuse a large write yet have room for the small write that follows.
-     * The test checks that the small write still does not overtake the large one.
+     * Whether to make this write large, as every second write is in an overload test. An overloaded
+     * leader might refuse a large write, yet have room for the small write that follows. The test
+     * checks that the small write does not overtake the large one even then.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

@@ -45,8 +45,8 @@ import java.util.TreeSet;
 
 /**
  * Describes this node for {@code kvctl doctor} and the console. The service reads only memory, and
- * bypasses the replicas' admission control. So it answers even if the disk hangs or a replica's
- * data is corrupt. Runs on the event loop.
+ * skips the checks by which a replica can refuse calls. So it answers even if the disk hangs or a
+ * replica's data is corrupt. Runs on the event loop.
  */
 record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroups local)
         implements DiagnosticsGrpc.AsyncService {
@@ -105,9 +105,9 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
     }
 
     /**
-     * Whether this node's replica of a group has been moved to another node. This node deletes its
-     * old replica once the move is committed as finished, so disaster recovery cannot use that
-     * replica to restore the group.
+     * Whether this node's replica of a group has been moved to another node. Disaster recovery must
+     * not count on such a replica, because this node deletes it as soon as the end of the move is
+     * committed.
      */
     private static boolean hasMovedAway(ServedGroup group, Directory directory) {
         return directory

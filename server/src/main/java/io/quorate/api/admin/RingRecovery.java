@@ -16,18 +16,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Recovers a quorum (leaderless) keyspace from one of two faults: the keyspace is stuck waiting for
- * removed replicas to hand over their keys, or all its replicas have lost data. Afterwards the
- * keyspace continues with the data on the replicas that respond. Only an operator can start this
- * recovery; it is never automatic. Runs on the event loop of the leader of group 1 (the metadata
- * group).
+ * Disaster recovery for a quorum (leaderless) keyspace. It is needed if the keyspace is stuck
+ * waiting for removed replicas to hand over their keys, or if all its replicas have lost data.
+ * Afterwards the keyspace continues with whatever data the reachable replicas have.
+ *
+ * <p>Only an operator can start this recovery. Runs on the event loop of the leader of group 1, the
+ * consensus group that stores the cluster's metadata.
  */
 record RingRecovery(GroupContext context, ServedGroup first) {
 
     /**
-     * Abandons the data of the removed replicas that are down, so that the keyspace stops waiting
-     * for them to hand over their keys. If {@code acceptsLoss} is false, this is a dry run that
-     * only lists those replicas.
+     * Gives up on replicas that were removed from the keyspace, but are down and so cannot hand
+     * over their keys. The keyspace stops waiting for them, and their data is abandoned.
+     *
+     * @param acceptsLoss if false, changes nothing and only lists those replicas
      */
     void recover(
             KeyspaceLocation home,
@@ -67,12 +69,11 @@ record RingRecovery(GroupContext context, ServedGroup first) {
     }
 
     /**
-     * The commands that abandon these removed replicas, instead of waiting for them to hand over
-     * their keys.
+     * The commands that make the keyspace stop waiting for {@code leavers}, removed replicas that
+     * have not handed over their keys. Those keys are abandoned.
      *
-     * <p>The first command starts a new timeline of the cluster's data, as a restore does. This
-     * protects the last backup that still has the abandoned keys: when old backups are pruned, the
-     * last backup of the old timeline is kept.
+     * <p>The first command starts a new timeline of the cluster's data, as a restore does. Pruning
+     * keeps the last backup of the old timeline, so a backup with the abandoned keys survives.
      */
     private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
         List<Command> commands = new ArrayList<>();

@@ -70,12 +70,12 @@ final class EtcdAuth {
     }
 
     /**
-     * Whether {@code name} is the user root that Quorate created automatically, and that no etcd
-     * client has added yet. Until authentication is enabled, that user is hidden from etcd clients.
-     * Otherwise their setup scripts would see root and skip adding it.
+     * Whether {@code name} is the root user that Quorate created automatically, and no etcd client
+     * has asked to add root yet. Until authentication is enabled, such a root is hidden from etcd
+     * clients, whose setup scripts would otherwise skip adding it.
      *
-     * <p>An empty password hash means "not added", because adding root always stores a hash ({@link
-     * User#NO_PASSWORD} if there is no password).
+     * <p>An empty password hash identifies this state, because a client's request to add root
+     * always stores a hash ({@link User#NO_PASSWORD} if there is no password).
      */
     private static boolean isUnaddedRoot(Accounts accounts, String name) {
         return name.equals(User.ROOT)
@@ -174,9 +174,9 @@ final class EtcdAuth {
     /**
      * Deletes a role.
      *
-     * <p>The role "root" is an exception until an etcd client enables authentication. The call then
-     * only revokes that role from the users that etcd clients can see. The role itself remains, and
-     * so anonymous callers keep their full access.
+     * <p>Before an etcd client has enabled authentication, the role "root" is not really deleted,
+     * because anonymous callers get their full access from it. Instead, the role is revoked from
+     * all users that etcd clients can see.
      */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
@@ -299,8 +299,10 @@ final class EtcdAuth {
     }
 
     /**
-     * Sends a change to users or roles. The call fails with the etcd error {@code ofName} in three
-     * cases: the user or role already exists, it does not exist, or authentication is off.
+     * Sends a change to users or roles.
+     *
+     * @param ofName the etcd error to report if Quorate refuses the change because the user or role
+     *     already exists, because it does not exist, or because authentication is off
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

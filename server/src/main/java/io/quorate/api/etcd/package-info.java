@@ -1,7 +1,7 @@
 /**
- * etcd's v3 API, over the default keyspace or a tenant's keyspace. This package is an in-process
- * client of Quorate's own API, so each call passes the same authorization, limits, audit log and
- * forwarding. It must not write to the replica directly. Read {@link io.quorate.api.etcd.EtcdApi}
- * first.
+ * Serves etcd's v3 API, on the default keyspace or another keyspace. This package is an in-process
+ * client of Quorate's own API, so etcd calls get the same authorization, limits, audit logging and
+ * forwarding as native calls. The package must not write to the replica directly. Start reading at
+ * {@link io.quorate.api.etcd.EtcdApi}.
  */
 package io.quorate.api.etcd;

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
  *
  * @param command the write. If the client asked for exactly-once execution, the command includes
  *     the write's sequence number
- * @param matches tells whether an outcome is of the kind that this write produces
+ * @param matches tests whether an outcome has the right type for this write, such as a put's
+ *     outcome for a put
  */
 public record ClientWrite<T>(
         Command command,
@@ -21,13 +22,12 @@ public record ClientWrite<T>(
         BiFunction<Outcome, ReplicaPosition, T> response) {
 
     /**
-     * Returns the outcome to report to the client. That is the given outcome, unless it cannot
-     * belong to this write. In that case, returns a {@code SequenceReused} rejection.
+     * Returns {@code outcome} if it can belong to this write, and otherwise a {@code
+     * SequenceReused} rejection.
      *
-     * <p>A wrong outcome can come from the deduplication of retries. The state machine treats a
-     * write as a retry if an earlier write had the same sequence number and checksum, and returns
-     * that earlier write's outcome. So a faulty client that reuses a sequence number for a
-     * different write gets the wrong outcome if the two checksums happen to collide.
+     * <p>The state machine recognizes a retry by its sequence number and checksum, and answers with
+     * the outcome of the first attempt. If a faulty client reuses a sequence number for a different
+     * write, and the checksums happen to collide, the outcome is that of the earlier write.
      */
     public Outcome validate(Outcome outcome) {
         return command instanceof Command.Once once

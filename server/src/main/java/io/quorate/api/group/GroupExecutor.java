@@ -6,9 +6,9 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Passes one group's long reads to the node's thread pool, a few at a time. The group's remaining
- * reads wait in this executor, so that they do not delay other groups' reads in the pool.
- * Thread-safe.
+ * Passes one consensus group's long reads to the node's shared thread pool, a few at a time.
+ * Further reads of that group queue here rather than in the pool, where they would delay the reads
+ * of other groups. Thread-safe.
  */
 public final class GroupExecutor implements Executor {
 

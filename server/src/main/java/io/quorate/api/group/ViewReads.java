@@ -18,11 +18,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs long reads off the event loop. The loop waits for the consistency level, as for any read,
- * and takes a view (a snapshot of the store), which a thread pool then reads.
+ * Runs long reads off the event loop. The event loop waits until the replica can serve the
+ * requested consistency level, and takes a view (a snapshot of the store). A thread pool then reads
+ * from the view.
  *
- * @param pool runs the reads of views; must not be the event loop
- * @param ofNode the group's share of this node's limits on open views and on sorted range reads
+ * @param pool the thread pool that reads from views; must not be the event loop
+ * @param ofNode this consensus group's share of the node's limits on open views and on sorted range
+ *     reads
  */
 public record ViewReads(
         KeyspaceResolver names,
@@ -67,12 +69,12 @@ public record ViewReads(
     }
 
     /**
-     * Opens a new view (snapshot of the store) for a paused read whose view was closed, so that the
-     * read can continue at its original revision. This ignores the limit on open views, because a
-     * read that has begun should not fail. It needs no leader, because this node has applied the
-     * revision.
+     * Opens a new view (snapshot of the store), so that a paused read whose view was closed can
+     * continue at its original revision. The limit on open views does not apply, because a read
+     * that has begun should not fail. No leader is needed, because this node has already applied
+     * that revision.
      *
-     * @param then called on the event loop; must {@link #close close} the view
+     * @param then receives the view on the event loop, and must {@link #close close} it
      */
     public void reopen(
             int keyspace, long revision, FailureCallback caller, Consumer<KeyValueView> then) {

@@ -3,9 +3,9 @@ package io.quorate.api.http;
 import io.netty.channel.Channel;
 
 /**
- * Limits the number of HTTP API connections and HTTP/2 streams, in proportion to the heap size. A
- * slot is the permit for one connection or stream. A watch may hold its slot for days. Runs on the
- * event loop.
+ * Limits the number of HTTP API connections and HTTP/2 streams, in proportion to the heap size.
+ * Each connection or stream takes one slot while it is open, which for a watch can be days. Runs on
+ * the event loop.
  */
 final class GatewaySlots {
 

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Carries the gRPC calls of a {@link MixedConnection} to the gRPC server. The tunnel is an
- * in-memory HTTP/2 client in the connection's Netty pipeline. To the gRPC server, it looks like the
- * remote client. Runs on the event loop.
+ * Carries gRPC calls to the gRPC server from a {@link MixedConnection}, an HTTP/2 connection that
+ * also carries HTTP API requests. The tunnel is an in-memory HTTP/2 client inside the connection's
+ * Netty pipeline, and the gRPC server takes it for the remote client. Runs on the event loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 

@@ -49,19 +49,19 @@ public record AccountChanges(
         Supplier<Optional<Channel>> otherLeader) {
 
     /**
-     * The longest time that the response to a change of users or roles is delayed. The change is
-     * made in group 1, and the response waits for all other consensus groups to copy it.
+     * The longest that the response to a change of users or roles waits for the change to spread.
+     * The change is committed in consensus group 1, and all other groups then copy it.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final long POLL_MILLIS = 10;
 
     /**
-     * Runs a change to users or roles on the leader of group 1, the group that stores them. Used
+     * Runs a change of users or roles on the leader of consensus group 1, which stores them. Used
      * for changes that this member starts on its own, without a client's request.
      *
-     * @param remotely sends the change to the leader, if that is another member
-     * @param locally runs otherwise
+     * @param remotely sends the change to the leader; called if another member is the leader
+     * @param locally makes the change on this member; called in all other cases
      */
     void atLeader(long timeoutSeconds, Consumer<AuthGrpc.AuthStub> remotely, Runnable locally) {
         otherLeader
@@ -81,10 +81,11 @@ public record AccountChanges(
     }
 
     /**
-     * Proposes a change of users or roles to group 1, which stores them, and responds to the call.
+     * Proposes a change of users or roles to consensus group 1, which stores them, and responds to
+     * the call.
      *
-     * @param response the response to send. This method adds the header. It also adds the names of
-     *     the keyspaces whose consensus groups have not yet copied the change from group 1
+     * @param response the response to send. This method fills in the header, and lists the
+     *     keyspaces whose own consensus groups have not copied the change yet
      */
     void submit(
             Permit permit,
@@ -106,9 +107,8 @@ public record AccountChanges(
      * Refuses a change of users or roles while authentication is off, unless the change turns
      * authentication on.
      *
-     * <p>A command that is submitted while authentication is off does not record its caller. If
-     * authentication were turned on before that command is applied, the command would bypass the
-     * permission check.
+     * <p>Such a change would enter the log without its caller's name. If authentication were turned
+     * on before the entry is applied, the change would escape the permission check.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
@@ -137,10 +137,10 @@ public record AccountChanges(
 
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
-        // An etcd client adds the user root before it enables authentication. In Quorate, root
-        // already exists, with an empty password hash. So etcd's "add user root" arrives here and
-        // only sets the password. If the client gives no password, store the NO_PASSWORD marker,
-        // because an empty hash would look as if the client had never added root.
+        // An etcd client adds the user root before it enables authentication. Quorate has already
+        // created root by then, so that request only sets the password. An empty password hash
+        // means that no client has added root yet. So if the client gives no password, store the
+        // NO_PASSWORD marker instead.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->
@@ -150,10 +150,10 @@ public record AccountChanges(
     }
 
     /**
-     * Wraps the call of a change to users or roles, so that its response waits until the other
-     * consensus groups have copied the change from group 1. After a timeout the response is sent
-     * anyway, and names the keyspaces that still lag. Keyspaces that the caller may not see are
-     * neither waited for nor named.
+     * Wraps {@code call} to delay the response to a change of users or roles. The change is
+     * committed in consensus group 1, and the response waits until the other groups have copied it.
+     * After a timeout the response is sent anyway, and names the keyspaces that still lag.
+     * Keyspaces that the caller is not allowed to see are neither waited for nor named.
      */
     private StreamObserver<AccountsResponse> afterCopies(
             Permit permit, StreamObserver<AccountsResponse> call) {
