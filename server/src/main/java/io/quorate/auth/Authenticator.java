@@ -163,10 +163,10 @@ final class Authenticator {
                 boolean isRevoked =
                         !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
                 Optional<Caller> named = user.map(byName::get).map(User::caller);
-                // A certificate that names no known user normally counts as anonymous. Refuse it
-                // instead if any user has a home keyspace (a per-user default keyspace). If such a
-                // user presented the wrong certificate, its requests would otherwise go to the
-                // cluster's default keyspace instead of its own.
+                // A certificate that names no known user normally counts as anonymous. But refuse
+                // such a certificate if any user has their own default keyspace (a "home").
+                // Otherwise a user who presented the wrong certificate by mistake would silently
+                // use the cluster's default keyspace instead of their own.
                 if (isRevoked || (named.isEmpty() && hasHomes)) yield Optional.empty();
                 yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }

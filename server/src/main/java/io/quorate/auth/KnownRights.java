@@ -127,9 +127,10 @@ public final class KnownRights {
     }
 
     /**
-     * The users and roles by which to authorize a call to a group. The metadata group (group 1)
+     * The users and roles to use when authorizing a call to a group. The metadata group (group 1)
      * holds the original users and roles, and every other group holds a copy. This node's replica
-     * of either group can lag, so this method returns whichever version is newer.
+     * of either group can lag, so this method returns the newer of the original and the given
+     * group's copy.
      */
     Accounts newest(GroupId group) {
         return group.isFirst() ? first() : first().orNewer(ofOtherGroup(group));
@@ -220,12 +221,13 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user may use a consensus group's leases, client registrations and revisions. All
-     * keyspaces in a group share those.
+     * Whether a user may use what all keyspaces of a consensus group share: leases, client
+     * registrations and revisions.
      *
-     * <p>Only group 1, which stores the default keyspace, needs this check: every call to another
-     * group already requires a grant on that group's keyspace. A user is refused if the user has a
-     * home keyspace (a per-user default) and no grant on any keyspace in group 1.
+     * <p>The check keeps tenants out of group 1, which stores the cluster's default keyspace. It
+     * refuses a user who has their own default keyspace (a "home") and no grant on any keyspace in
+     * group 1. Other groups need no check here, because every call to them already requires a grant
+     * on the group's keyspace.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()
@@ -246,8 +248,11 @@ public final class KnownRights {
     }
 
     /**
-     * The names of the keyspaces whose group has not yet applied this version of the users and
-     * roles. Considers only the keyspace ids that {@code keyspaces} accepts.
+     * The names of the keyspaces whose consensus group still has an outdated copy of the users and
+     * roles.
+     *
+     * @param version the version of the users and roles that a group must have applied
+     * @param keyspaces selects the keyspaces to check, by id
      */
     public List<String> laggingKeyspaces(long version, IntPredicate keyspaces) {
         return directory.get().locations().stream()

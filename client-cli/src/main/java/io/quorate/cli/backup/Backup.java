@@ -57,9 +57,9 @@ final class Backup {
     }
 
     /**
-     * How long cross-group transactions may stay paused in the first, second and third attempt to
-     * snapshot all groups. A pause must last until each member has flushed its store for the
-     * snapshot. It need not cover the hashing of the snapshot's files, which comes afterwards.
+     * The longest pause of cross-group transactions in the first, second and third attempt to
+     * snapshot all groups. An attempt needs the pause to last until each member has flushed its
+     * store for the snapshot. Members hash the snapshot's files afterwards, which needs no pause.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -173,9 +173,10 @@ final class Backup {
     }
 
     /**
-     * Returns a group's snapshot, ready to be written to the backup; empty if the group was
-     * deleted. If the member no longer holds the snapshot, takes a new one. Throws if the new
-     * snapshot does not contain the same cross-group transactions as the old one.
+     * Returns the snapshot that was taken of a group earlier in this backup; empty if the group was
+     * deleted. If the member that took the snapshot no longer holds it, takes a replacement. Throws
+     * if the replacement contains different cross-group transactions, because it might then
+     * disagree with the other groups' snapshots.
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -226,9 +227,10 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // Stop retrying if no transaction was open and the snapshots still disagree exactly as
-            // in the previous attempt. Then the cluster's own data is inconsistent: a recovery from
-            // a lost majority has left some transactions applied in only some of their groups.
+            // Stop retrying if the partial transactions are in the cluster's own data, where a
+            // disaster recovery can leave a transaction applied in only some of its groups. That is
+            // the case if no transaction was open, and the snapshots still disagree exactly as they
+            // did in the previous attempt.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
@@ -308,9 +310,11 @@ final class Backup {
     }
 
     /**
-     * Takes a group's snapshot, unless the group was deleted. If the group has no leader, waits for
-     * an election, so that a majority can confirm that the snapshot has all acknowledged writes.
-     * Skips the wait if another snapshot in this backup already lacks that confirmation.
+     * Takes a group's snapshot, unless the group was deleted.
+     *
+     * <p>Only a group with a leader can confirm that the snapshot has all acknowledged writes, so
+     * this method waits for an election if there is no leader. It does not wait if the backup
+     * already contains an unconfirmed snapshot of some group.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

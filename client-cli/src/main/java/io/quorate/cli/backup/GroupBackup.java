@@ -36,10 +36,12 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
     private static final long CHECKED_BYTES_PER_SECOND = 16 << 20;
 
     /**
-     * Takes a snapshot at a member that has applied the revision {@code acknowledged}, preferably
-     * the leader. If there is no such member, uses a member that has applied at least one log
-     * entry, preferably the first endpoint that answered. If the snapshot fails because of the
-     * member's own state, such as a full disk, tries another member.
+     * Chooses a member, and takes a snapshot there.
+     *
+     * <p>The first choice is a member that has applied all acknowledged writes, preferably the
+     * leader. The fallback is any member that has applied at least one log entry, preferably the
+     * first endpoint that answered. If the snapshot fails for a reason specific to the chosen
+     * member, such as a full disk, this method tries another member.
      *
      * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
      *     confirmed such a revision

@@ -43,16 +43,16 @@ final class FactCollector {
     private static final int RELAYS_MAX = 3;
 
     /**
-     * How long to wait for the remaining members once the first response has arrived, in fifths of
-     * the timeout. The wait for the first response can last the whole timeout, because it may
+     * How long to wait for the remaining members after the first response, in fifths of the timeout
+     * (3 means 60%). The first response is allowed the whole timeout, because the first request can
      * include a slow sign-in.
      */
     private static final int WAIT_FIFTHS = 3;
 
     /**
-     * The errors that only a running node can return. {@code NOT_CONFIRMED} is one of them: a node
-     * returns that error when the caller seems to lack a permission, and the node cannot reach a
-     * leader to confirm that its permissions are current.
+     * The errors that prove that a node is running, although it refused the request. A node returns
+     * {@code NOT_CONFIRMED} if the caller seems to lack a permission, but the node cannot reach a
+     * leader to check that its copy of the permissions is current.
      */
     private static final Set<Reason> REFUSALS =
             EnumSet.of(
@@ -195,9 +195,9 @@ final class FactCollector {
     }
 
     /**
-     * Records an answer. A member can answer twice: directly, and through a forwarding node. In
-     * that case, keeps the answer with the full facts. The two can differ because a forwarding node
-     * of an older release passes on only the member's status.
+     * Records a member's answer. A member can answer both directly and through a node that forwards
+     * the request. If that node runs an older release, the forwarded answer has only the member's
+     * status and lacks the other facts. So of two answers, this method keeps the fuller one.
      */
     private void add(Facts.Answer answer) {
         long nowNanos = System.nanoTime();
@@ -214,12 +214,12 @@ final class FactCollector {
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
      *
-     * <p>If one node rejects the credentials but another member accepts them, the rejection is
-     * ignored. The reason is that a node that has missed a disaster recovery rejects even a valid
+     * <p>A missing permission always throws. Any other rejection is ignored if some member has
+     * accepted the user, because a node that has missed a disaster recovery rejects even a valid
      * auth token.
      *
-     * <p>A member's acceptance does not count while that member has a new data directory that the
-     * other members have not confirmed yet.
+     * <p>Only an established member counts as accepting the user. A member is not established while
+     * it waits for the other members to confirm its new data directory.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -105,10 +105,9 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // If the cluster's log and the inspected node's logs are all empty, as after a wipe of all
-        // disks, accept the report even if the cluster does not know that node. After a wipe the
-        // cluster knows only its initial members, and the inspected node may be a member that was
-        // added later.
+        // Accept a report on a node that the cluster does not know, if all disks seem to have been
+        // wiped: neither the cluster nor that node has any log entries. A wiped cluster knows only
+        // its initial members, and has forgotten those that were added later.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

@@ -46,8 +46,9 @@ record ExportHeader(
     }
 
     /**
-     * Whether {@code begun}, the header of an interrupted export, names the same cluster, timeline,
-     * keyspace, partition and prefix as this header. The revisions are not compared.
+     * Whether this header names the same source as {@code begun}, the header of an interrupted
+     * export. Compares the cluster, keyspace, partition and prefix. Also compares the keyspace's
+     * timeline, which changes when the cluster is restored or wiped. Ignores the revision.
      */
     boolean hasSameSource(ExportHeader begun) {
         return cluster.equals(begun.cluster)

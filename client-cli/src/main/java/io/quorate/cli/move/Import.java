@@ -35,9 +35,10 @@ final class Import {
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The highest revision to which {@link #skipRevisions} advances the cluster as a safety margin.
-     * If etcd's revision is already this high, the cluster advances to just past etcd's revision,
-     * without a margin.
+     * The cap on the safety margin in {@link #skipRevisions}. That method normally advances this
+     * cluster's revision to twice the revision of the imported etcd cluster, but not beyond this
+     * cap. If etcd's revision has itself reached the cap, the method advances to etcd's revision
+     * plus one.
      */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
@@ -131,9 +132,10 @@ final class Import {
     }
 
     /**
-     * Finds the keys that earlier runs of a resumed import have written, by rereading the source up
-     * to the checkpoint. This matters in a keyspace whose values are sets: a later entry for such a
-     * key must add elements to the key's set instead of replacing the set.
+     * When an import resumes, finds the keys that it wrote before the interruption, by rereading
+     * the source up to the checkpoint. This is needed for a keyspace whose values are sets. If such
+     * a key occurs again later in the source, the import must add to the key's set instead of
+     * replacing the set.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());
@@ -198,9 +200,9 @@ final class Import {
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Skip to twice etcd's revision at the time of the dump, as a safety margin. After the
-            // dump, etcd may have taken more writes to keys that were not dumped, so its clients
-            // may have seen higher revisions.
+            // Skip to twice the dump's revision, as a safety margin. etcd's clients might have seen
+            // revisions higher than the dump's, because etcd could have kept accepting writes to
+            // keys outside the dump.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

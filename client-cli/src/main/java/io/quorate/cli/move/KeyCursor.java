@@ -40,8 +40,9 @@ final class KeyCursor implements AutoCloseable {
     }
 
     private void requestRest() {
-        // Start at the last key read, although that reads it twice. Starting after it would need a
-        // bound that is one byte longer than the key, which may exceed the size limit for bounds.
+        // Resume at the last key that was read, and let nextPage drop the duplicate. To resume just
+        // after that key, the range's start would have to be one byte longer than the key, and
+        // could exceed the size limit.
         Bytes start = lastKey.isEmpty() ? prefix : lastKey;
         pages = client.pages(RangeQuery.between(start, prefix.prefixEnd()));
         hasAdvanced = false;

@@ -33,10 +33,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * Limits the memory that range reads take up in the recorded history. A run ends early once its
-     * range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys in total. Each
-     * covered key costs about 300 bytes in the history and the checker, or half of that if the read
-     * did not find the key.
+     * How many keys a run's range reads may cover, per operation that the run is allowed. The run
+     * ends early once range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys in
+     * total. This bounds memory: recording and checking a range read takes about 300 bytes for each
+     * key in its range, or half as much for a key that was absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -116,8 +116,9 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * Rethrows the failure, which crashes the client. This workload's clients catch failed requests
-     * and record them in the history, so an exception that gets here is a bug.
+     * Rethrows the failure, which ends the workload client that hit it. Clients of this workload
+     * are meant to catch and record every failed request, so a failure that reaches this method is
+     * a bug.
      */
     @Override
     void onFailure(KvException failed) {
@@ -173,8 +174,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     }
 
     /**
-     * Runs the final reads after the workload, so that the history also shows the effect of writes
-     * that no client has read yet. Returns whether all reads were answered.
+     * Runs the final reads after the workload, so that the consistency checkers also see the effect
+     * of writes that no client has read yet. Returns whether all reads were answered.
      */
     private boolean read(KvClient from, List<Invocation> reads, OperationExecutor executor) {
         for (Invocation read : reads) {

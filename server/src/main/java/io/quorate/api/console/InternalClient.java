@@ -65,9 +65,13 @@ public final class InternalClient implements AutoCloseable {
     private final Optional<String> secret;
 
     /**
-     * @param loop a separate event loop, so that the console takes no time from the replica
-     * @param clusterId the expected cluster id; a member of another cluster refuses the call
-     * @param locationOf finds a keyspace's group; empty if it has no group of its own
+     * Creates the console's client.
+     *
+     * @param loop an event loop other than the replica's, so that console calls do not slow the
+     *     replica
+     * @param clusterId this cluster's id, so that a member of another cluster refuses the calls
+     * @param locationOf finds a keyspace's group by the keyspace's name; returns empty if the
+     *     keyspace has no group of its own
      */
     public InternalClient(
             EventLoopGroup loop,
@@ -93,10 +97,11 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * A copy of this client that acts for a browser, with the browser's address and secret. The
-     * secret is an auth token or an API key, and is empty only for a sign-in. Calls to other
-     * members go through this node, which forwards them without the secret. So the secret never
-     * leaves this machine.
+     * A copy of this client that makes calls for a browser. The secret never leaves this machine:
+     * calls to other members go through this node, which forwards them without the secret.
+     *
+     * @param browser the browser's IP address
+     * @param secret the browser's auth token or API key; empty only for a sign-in
      */
     public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
         return new InternalClient(this, browser, secret.orElse(""));

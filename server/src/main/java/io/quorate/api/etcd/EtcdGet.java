@@ -12,10 +12,10 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.KvGrpc;
 
 /**
- * Reads the current value of one key for an etcd client. This is the most frequent call, so its
- * first attempt goes straight to the dispatcher, without allocating a {@code LocalCall} or a
- * future. If that attempt fails, {@link EtcdCall} retries it like any other. Runs on the event
- * loop.
+ * Reads the current value of one key for an etcd client. This is the most frequent call, so it has
+ * a fast path: the first attempt goes straight to the dispatcher, without allocating a {@code
+ * LocalCall} or a future. If that attempt fails, {@link EtcdCall} retries the read in the ordinary
+ * way. Runs on the event loop.
  */
 final class EtcdGet extends ServerCall<GetRequest, GetResponse> {
 

@@ -20,10 +20,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One attempt at an etcd transaction. Quorate's transactions cannot read at a past revision, so
- * this class does such reads beforehand. That is safe, because a past revision never changes. For a
- * put with {@code ignore_value} or {@code ignore_lease}, this class also reads the key beforehand.
- * The transaction then commits only if that key has not changed since. Runs on the event loop.
+ * One attempt at an etcd transaction. Runs on the event loop.
+ *
+ * <p>Quorate's transactions lack two etcd features, which this class provides by reading before it
+ * submits the transaction. The first is a read at a past revision. Reading early is safe there,
+ * because a past revision never changes. The second is a put with {@code ignore_value} or {@code
+ * ignore_lease}. This class reads the key's current value and lease, and the transaction commits
+ * only if the key has not changed since that read.
  */
 final class EtcdTxn {
 
@@ -73,9 +76,11 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether to run the transaction on this member's local state, without the leader. That is so
-     * if all its operations are serializable reads. A transaction with compares but no operations
-     * has not asked for such a read, so it runs locally only if the group has lost its leader.
+     * Whether to run the transaction on this member's local state, without the leader. True if the
+     * transaction has operations and all of them are serializable reads.
+     *
+     * <p>A transaction with only compares has no operation that could ask for a serializable read.
+     * Such a transaction runs locally only if the group has lost its leader.
      */
     private boolean isLocal() {
         Etcd.TxnRequest txn = request.getRequestTxn();
@@ -133,9 +138,9 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether a read at this negative revision must fail as "compacted", as it does in etcd. Inside
-     * a transaction, etcd rejects revisions below -1. After its first compaction, etcd rejects -1
-     * too. Outside transactions, etcd does not make this check.
+     * Whether a read inside a transaction must fail as "compacted" because its revision is
+     * negative. This imitates etcd, which always rejects revisions below -1, and also rejects -1
+     * once the store has been compacted. etcd makes this check only inside transactions.
      */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().group().state.compactedRevision() == 0 ? -1 : 0);
@@ -159,8 +164,9 @@ final class EtcdTxn {
     }
 
     /**
-     * Reads at a past revision, before the transaction is proposed. If that revision is compacted
-     * or in the future, the transaction fails only if it takes the branch that contains this read.
+     * Performs a transaction's read of a past revision, before the transaction is proposed. If that
+     * revision is compacted or does not exist yet, the error is deferred: the transaction fails
+     * only if it takes the branch that contains this read.
      */
     private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
         var range =

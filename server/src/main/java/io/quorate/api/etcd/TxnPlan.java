@@ -25,13 +25,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Translates an etcd transaction into Quorate's, and the result back.
+ * Translates an etcd transaction into a Quorate transaction, and translates the result back.
  *
- * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate, a condition
- * sees the effects of earlier operations. If that could change the result, the condition is moved
- * to the front: {@code [put, if C then A else B]} becomes {@code [if C then [put, A] else [put,
- * B]]}. A condition is also moved if one of its branches has a step that is known to fail the whole
- * transaction. The failure then comes before any operation has run.
+ * <p>The two stores differ on nested transactions. etcd evaluates all conditions before it runs any
+ * operation, whereas in Quorate a nested condition sees the writes of earlier operations. To get
+ * etcd's behavior, this class moves a nested condition to the front if an earlier operation writes
+ * a key that the condition compares. For example:
+ *
+ * <pre>{@code [put, if C then A else B]  becomes  [if C then [put, A] else [put, B]]}</pre>
+ *
+ * <p>A nested condition is also moved to the front if one of its branches contains an invalid
+ * operation, such as a read at a compacted revision. If that branch is taken, the transaction then
+ * fails before it has written anything.
  */
 final class TxnPlan {
 
@@ -41,17 +46,19 @@ final class TxnPlan {
             new IdentityHashMap<>();
 
     /**
-     * How many more steps may be duplicated. When a nested transaction's condition is moved to the
-     * front, the steps before and after it are copied into both of its branches.
+     * How many more of the transaction's steps the plan may copy before the transaction is rejected
+     * as too large. Steps are copied when a nested condition is moved to the front: both branches
+     * of the condition then need the steps that came before and after it.
      */
     private long copiesLeft = Limits.TXN_TOTAL_MAX;
 
     private long revision;
 
     /**
-     * Plans an etcd transaction. In etcd, all conditions are evaluated before any operation. So a
-     * nested condition is moved ahead of the operations that could affect it, and those operations
-     * are copied into both of its branches. Throws etcd's error if that takes too many copies.
+     * Plans an etcd transaction. etcd evaluates all conditions before any operation, so the plan
+     * moves each nested condition ahead of the operations that could affect it. Those operations
+     * are copied into both branches of the condition. Throws etcd's "too many operations" error if
+     * too many copies are needed.
      */
     TxnPlan(TxnStep.Branch steps) {
         root = steps.map(this::hoist);
@@ -149,9 +156,9 @@ final class TxnPlan {
     }
 
     /**
-     * The reads that answer an etcd range query, which asks for keys and for their total count. One
-     * read is normally enough. If a filter or a limit could leave keys out, a second read counts
-     * all keys in the range.
+     * The Quorate reads that are needed to answer an etcd range query. etcd's response has both the
+     * keys and the total number of keys in the range. One read normally provides both. If a filter
+     * or a limit could leave keys out, a second read counts all keys in the range.
      */
     private static List<TxnRead.Builder> reads(RangeQuery query) {
         if (query.showsNoKeys()) return List.of(query.count());
@@ -160,10 +167,10 @@ final class TxnPlan {
     }
 
     /**
-     * Translates an etcd compare. Quorate does not accept a compare with an empty range or a
-     * negative number, but the result of such a compare is known in advance. If that result is
-     * true, this method returns empty. If it is false, the method returns a valid compare that
-     * always fails.
+     * Translates an etcd compare into a Quorate compare. Quorate does not accept a compare on an
+     * empty key range or with a negative number, so this method evaluates those compares itself.
+     * For one that is always true, it returns empty. For one that is always false, it returns a
+     * valid compare that is always false too.
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);
@@ -227,9 +234,11 @@ final class TxnPlan {
     }
 
     /**
-     * Collects the results of a branch's operations. As in etcd, each result carries a revision.
-     * Results before the first change to a key carry the revision from before the transaction. The
-     * result of that change and all later results carry the new revision, {@code made}.
+     * Collects the results of a branch's operations, and gives each result a revision as etcd does.
+     * Until the transaction first changes a key, results get the revision from before the
+     * transaction. From that operation on, results get the transaction's own revision.
+     *
+     * @param made the transaction's own revision
      */
     private void collect(TxnStep.Branch branch, TxnResult result, long made) {
         decisions.put(branch.origin(), result.getSucceeded());

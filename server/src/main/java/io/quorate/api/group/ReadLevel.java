@@ -146,8 +146,8 @@ public sealed interface ReadLevel {
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
                 throw GrpcErrors.invalid("unknown session guarantee");
             }
-            // If the client asked to wait 0 ms, or a day or more, use the replica's own wait limit.
-            // The field is unsigned, so a negative long here also means more than a day.
+            // A wait of 0 ms, or of a day or more, means that only the replica's own limit applies.
+            // The field is unsigned, so a value that is negative in Java is really more than a day.
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             SessionTokenState token = headers.token(context);

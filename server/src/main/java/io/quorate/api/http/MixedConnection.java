@@ -38,8 +38,8 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
     private static final int STREAMS_MAX = 256;
 
     /**
-     * The bytes added to a connection's HTTP/2 flow-control window. They keep stalled streams from
-     * using up the window and blocking the connection's other streams.
+     * The bytes added to a connection's HTTP/2 flow-control window. Without this extra room,
+     * stalled streams could use up the window and block the connection's other streams.
      */
     static final int EXTRA_WINDOW_BYTES = 2 * STREAMS_MAX * Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads one page of a range with a delimiter, where keys that share a prefix up to the delimiter
- * collapse into one "folder" entry, as in an S3 listing. Skips the keys inside a folder by opening
- * a new cursor after it.
+ * Reads one page of a range query that has a delimiter, like an S3 listing. Keys that share a
+ * prefix up to the delimiter are returned as one entry, called a folder: with the delimiter "/",
+ * the keys "a/1" and "a/2" become the folder "a/". To skip a folder's keys, this class opens a new
+ * cursor after the folder.
  */
 final class FolderPage {
 
@@ -60,8 +61,9 @@ final class FolderPage {
     }
 
     /**
-     * Adds keys to the page until it meets a folder (a common key prefix), which it adds too.
-     * Returns the key at which to continue, or empty if the page is full or the range has ended.
+     * Adds keys to the page, up to and including the next folder. A folder is one entry that stands
+     * for all keys with a common prefix, as in an S3 listing. Returns the key at which to continue,
+     * or empty if the page is full or the range has ended.
      */
     private Optional<Bytes> readThroughFolder(RangeCursor cursor) {
         while (true) {

@@ -39,8 +39,9 @@ public record ServedRing(
         Supplier<KeyspaceLimits> limits) {
 
     /**
-     * Throws a gRPC error if the name is not this keyspace's, or this node has left the cluster. A
-     * removed node must not serve keys: it would not learn if the keyspace were deleted.
+     * Throws a gRPC error if this node was removed from the cluster, or if {@code name} is not the
+     * name of this keyspace. A removed node must not serve keys, because the keyspace might have
+     * been deleted without the node learning of it.
      */
     void checkServes(String name) {
         if (isRemoved.getAsBoolean()) throw KeyspaceErrors.nodeRemoved();
@@ -73,8 +74,8 @@ public record ServedRing(
     }
 
     /**
-     * The cluster's current epoch: a counter that rises at each restore or disaster failover. So
-     * the epoch can change while this node serves the keyspace.
+     * The cluster's current epoch: a counter that rises at each restore, disaster recovery or
+     * promotion of a standby site. The epoch can change while this node serves the keyspace.
      */
     public long epoch() {
         return epochs.getAsLong();

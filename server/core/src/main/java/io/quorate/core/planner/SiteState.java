@@ -77,9 +77,10 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
     }
 
     /**
-     * A new voter set that moves the group's votes into this site, by promoting learners here and
-     * demoting voters in other sites. Empty if nothing would change, or if the new set would be
-     * smaller than both the current voter set and the group's replication factor.
+     * The voters that a group should have next, in order to move its voting into this site.
+     * Learners in this site become voters, and voters in other sites are demoted. Empty if nothing
+     * would change, or if too few voters would remain: fewer than now, and also fewer than the
+     * group's replication factor.
      */
     Optional<SortedSet<NodeId>> nextVoters(ReplicaSet set) {
         SortedSet<NodeId> voters = set.voters();
