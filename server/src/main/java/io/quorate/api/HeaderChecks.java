@@ -19,16 +19,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The checks that refuse a call by its headers alone, before its caller is known. Runs on the event
- * loop.
+ * The checks that refuse a call by its headers alone, before the caller is authenticated. Runs on
+ * the event loop.
  *
- * @param lostDisk supplies the error to send if this node has lost its disk. In a cluster that was
- *     restored from a backup, such a node also has the wrong cluster id. The lost-disk error is
- *     then sent instead of the wrong-cluster error, because it names the real cause
+ * @param lostDisk supplies the error to send if this node has lost its disk. This error takes
+ *     precedence over "wrong cluster", which would hide the real cause: in a cluster restored from
+ *     a backup, a node that loses its disk also gets the wrong cluster id
  * @param isBeforeEpoch tests whether this node's epoch is lower than an epoch that a client has
  *     seen. The epoch rises each time the cluster is restored or a standby site is promoted
- * @param pausedNanos supplies the longest time that the request now being read can have waited in
- *     its socket while the event loop was paused
+ * @param pausedNanos supplies an upper bound on how long the current request has waited in its
+ *     socket because the event loop was paused
  */
 public record HeaderChecks(
         long clusterId,
@@ -65,9 +65,12 @@ public record HeaderChecks(
     }
 
     /**
-     * Whether a write may have waited in its socket past its deadline while this process was
-     * paused. gRPC cannot tell, because it starts the timeout only when it reads the call. The
-     * client may have given up and written a newer value, which the late write would overwrite.
+     * Whether a write's deadline might have passed while this process was paused and the write sat
+     * unread in its socket. gRPC cannot detect that, because it starts the timeout only when it
+     * reads the call.
+     *
+     * <p>Applying such a write is unsafe. The client might have given up and written a newer value,
+     * which the late write would overwrite.
      */
     private boolean mayHaveExpired() {
         Deadline deadline = Context.current().getDeadline();

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The gRPC service that lets a client carry its pipelines (streaming {@code Kv.Pipeline} calls) to
- * many consensus groups over one {@link MultiplexedStream}. The service is only a transport: each
- * pipeline goes through the memory limiter and the {@link Dispatcher} like a separate gRPC call.
- * Runs on the event loop.
+ * The gRPC service that carries many {@code Kv.Pipeline} calls over one {@link MultiplexedStream}.
+ * Each of those calls streams batches of operations to one consensus group. Runs on the event loop.
+ *
+ * <p>The service is only a transport: each carried call goes through the memory limiter and the
+ * {@link Dispatcher}, just as a separate gRPC call would.
  */
 public final class MultiplexService {
 

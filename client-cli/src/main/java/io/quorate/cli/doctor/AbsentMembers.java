@@ -62,9 +62,9 @@ final class AbsentMembers {
                 .filter(report -> Census.isEmpty(report) || cluster.census.isDamaged(report))
                 .map(PartialFacts::idOf)
                 .forEach(lost::add);
-        // Report the cluster as lost only with evidence of a lost disk: --gone, --inspected, or a
-        // node that says it was wiped. An answer from a node with an empty data directory is no
-        // evidence, because that node may just be waiting to be added to a cluster.
+        // Report the cluster as lost only if there is evidence of a lost disk: the operator has
+        // passed --gone or --inspected, or a node says that it was wiped. An empty data directory
+        // on a running node is not enough, because that node might be new and waiting to join.
         boolean isDisaster =
                 !facts.gone().isEmpty() || !facts.wiped().isEmpty() || !facts.inspected().isEmpty();
         if (isDisaster && lost.size() >= facts.endpoints().size())
@@ -161,9 +161,10 @@ final class AbsentMembers {
 
     /**
      * The machines that the operator should check to find out why member {@code id} does not
-     * answer. The list always has the member's own machine. If the member's copy of the cluster
-     * metadata (group 1) is damaged, the list also has the running members, because the member
-     * cannot answer until they have repaired that copy.
+     * answer. The list always includes that member's own machine.
+     *
+     * <p>A member whose copy of the cluster metadata (group 1) is damaged cannot answer until other
+     * members repair the copy. In that case the list also includes all running members.
      */
     private static List<String> toCheck(ClusterView cluster, String id) {
         boolean waitsForRepair =
@@ -180,9 +181,9 @@ final class AbsentMembers {
     }
 
     /**
-     * Advice for a member that cannot serve although its data is not lost. The advice says how to
-     * fix the problem in the member's {@code kvd --inspect} report. Empty if there is no report, or
-     * the report shows no such problem.
+     * Advice on how to fix a problem that keeps member {@code id} from serving, although its data
+     * is not lost. The problem is taken from the member's {@code kvd --inspect} report. Empty if
+     * there is no report, or the report shows no such problem.
      */
     private static Optional<String> obstacle(ClusterView cluster, String id) {
         for (DirectoryReport report : cluster.facts.inspected()) {
@@ -280,9 +281,10 @@ final class AbsentMembers {
     }
 
     /**
-     * Whether a removed member now runs as a separate cluster (split brain), because disaster
-     * recovery was run on that member. The sign is that the member has a leader, and is on a
-     * timeline that this cluster does not know.
+     * Whether a removed member now runs as a separate cluster (split brain), because an operator
+     * ran disaster recovery on that member. Each disaster recovery starts a new timeline with its
+     * own id. So a forked member is one that knows a leader, but whose latest timeline id is
+     * unknown to this cluster.
      */
     private static boolean hasForked(ClusterView cluster, Node node) {
         List<Long> own = node.facts().getHistoriesList();

@@ -27,16 +27,17 @@ final class JoinCommandLine {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The site (data center) of a node started without {@code --site}. After disaster recovery with
-     * {@code kvd --sole-survivor}, even a cluster that uses no sites reports a site of this name.
+     * The site (data center) name of a node started without {@code --site}. A cluster that has only
+     * this site is treated as using no sites. Such a cluster still reports the name after disaster
+     * recovery with {@code kvd --sole-survivor}.
      */
     private static final String DEFAULT_SITE = "default";
 
     private JoinCommandLine() {}
 
     /**
-     * The kvd command line for a new member that the others reach at {@code peer}. Its other ports
-     * are chosen to follow the pattern of the current members' ports.
+     * The kvd command line for a new member, whose address for other members is {@code peer}. The
+     * new member's client and HTTP ports follow the pattern of the current members' ports.
      */
     static String command(String name, Address peer, List<Peer> members) {
         List<Peer> others = members.stream().filter(member -> !member.id().equals(name)).toList();
@@ -53,10 +54,11 @@ final class JoinCommandLine {
     }
 
     /**
-     * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites. In
-     * a cluster that uses sites, a node started without the flag would form a site of its own. That
-     * is dangerous: a cluster run with {@code --standby-timeout} needs answers from a majority of
-     * every site, so the failure of that one node would stop the cluster.
+     * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites.
+     *
+     * <p>Without the flag, the new node would form a site of its own. A cluster run with
+     * {@code --standby-timeout} needs answers from a majority of every site, so the failure of that
+     * one node would then stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";
@@ -65,9 +67,8 @@ final class JoinCommandLine {
     }
 
     /**
-     * Chooses a new node's client port: its peer port plus the offset between an existing member's
-     * peer port and client port. If a member on the same host uses that port, takes the next free
-     * port.
+     * Chooses a new node's client port, at the same distance from its peer port as on an existing
+     * member. If a member on the same host already uses the chosen port, takes the next free port.
      */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =

@@ -22,8 +22,8 @@ final class ClusterTtlLookup implements TtlLookup {
     /**
      * Creates the lookup.
      *
-     * @param namePrefix the prefix for lease names in the results. A lease that several keys can
-     *     share is named by this prefix followed by the lease's id.
+     * @param namePrefix the text to put before a lease's id to form the lease's name in the export.
+     *     The name lets an import see which keys share a lease
      */
     ClusterTtlLookup(KvClient client, String namePrefix) {
         this.namePrefix = namePrefix;

@@ -86,9 +86,9 @@ final class Export implements AutoCloseable {
                         : state.map(keyspaceState ->
                                         latest.keyspaces().holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the current revision again. The history hold acquired above protects revisions from
-        // compaction, but only from now on. The revision that was read before the hold might be
-        // unprotected.
+        // The hold above stops compaction from discarding revisions, but only from the moment it
+        // was acquired. The revision read before then might be unprotected, so read the current
+        // revision again.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -144,19 +144,20 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // An export of a quorum keyspace or of several partitions has no single revision, so the
-        // partial file's last key cannot be checked against the cluster. Instead, the unchanged
-        // timeline id in the file's header (compared above) shows that the cluster has lost no data
-        // since. Files of older releases have no timeline id. Resume those files only at epoch 0,
-        // which means that the cluster has never had a restore, standby promotion or disaster
-        // recovery.
+        // An export of a quorum keyspace or of several partitions has no single revision at which
+        // to check the partial file's last key. Rely on the file's header instead: hasSameSource
+        // has found no sign there of a wipe, restore, standby promotion or disaster recovery since
+        // the export began.
+        // Files from older releases lack that record. Resume such a file only if the cluster has
+        // never had a restore, standby promotion or disaster recovery, which means epoch 0.
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
 
     /**
-     * Whether the cluster has the partial export's last key with the same value, at the export's
-     * revision. This detects a cluster that was wiped and set up again with the same id.
+     * Whether the last key in a partly written export file has the same value in the cluster, read
+     * at the export's revision. A mismatch reveals a cluster that was wiped and set up again under
+     * the same cluster id.
      */
     private boolean hasLastKeyOf(PartialExport done) {
         try {
@@ -192,9 +193,10 @@ final class Export implements AutoCloseable {
     }
 
     /**
-     * Throws if the keyspace was deleted and recreated during an export with eventual consistency.
-     * A recreated keyspace is stored in replica groups with new ids, so the check compares those
-     * ids. Also throws if a restore, standby promotion or disaster recovery might have lost keys.
+     * The final check of an export that reads with eventual consistency. Throws if the keyspace was
+     * deleted and recreated during the export, which shows as a change in the ids of the groups
+     * that store it. Also throws if a restore, standby promotion or disaster recovery might have
+     * lost keys.
      */
     private void requireSameReplicas() {
         var now = KeyspaceHistory.of(client, readHeader(head.prefix()));
@@ -264,8 +266,8 @@ final class Export implements AutoCloseable {
     }
 
     /**
-     * Looks up the TTLs of one partition's keys. Lease names get the partition number as a prefix,
-     * because leases of different partitions can have the same id.
+     * Looks up the TTLs of one partition's keys. The export file names each lease by partition
+     * number and lease id, because leases of different partitions can have the same id.
      */
     private List<Entry> withTtls(int partition, List<KeyValue> kvs) {
         KvClient there = latest.partitionOf(kvs.getFirst().key());

@@ -20,9 +20,10 @@ import java.util.OptionalLong;
 final class ImportStats {
 
     /**
-     * The name of the checkpoint field that holds the last key that the import stored without a
-     * TTL. The field is empty if there is no such key. A resumed import checks that this key still
-     * exists, in order to detect a cluster that has been wiped.
+     * The name of the checkpoint field with which a resumed import detects that the cluster has
+     * been wiped. The field holds the last key that the import stored without a TTL, and the
+     * resumed import checks that this key still exists. The field is empty if no such key was
+     * stored.
      */
     static final String WITNESS = "witness";
 

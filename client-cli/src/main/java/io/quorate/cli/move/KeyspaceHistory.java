@@ -16,12 +16,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Identifies a keyspace's timeline, here called its "history" (not the MVCC history). A restore,
- * disaster recovery or wipe starts a new timeline, which may lack keys of the old timeline. Exports
- * and import checkpoints record the timeline, to detect such a change.
+ * Identifies a keyspace's timeline: the period since its last restore, disaster recovery or wipe.
+ * ("History" in the name does not mean the MVCC history.) Such an event can lose keys, so exports
+ * and import checkpoints record the timeline, and later check that it is unchanged.
  *
- * @param epoch rises at each restore, standby promotion and disaster recovery of the cluster
- * @param group the keyspace's group number, which changes when a quorum keyspace is recreated empty
+ * @param epoch a counter that rises at each restore, standby promotion and disaster recovery of the
+ *     cluster
+ * @param group the number of the replica group that stores the keyspace. It changes when a quorum
+ *     keyspace is recreated empty
  * @param id the id of the cluster's timeline, in hex, which changes when the cluster is wiped and
  *     set up again; empty if unknown
  */

@@ -210,10 +210,12 @@ record PlacementService(
     }
 
     /**
-     * Throws a gRPC error if a group that is replicated on all members has not applied the latest
-     * membership change. Call this before setting the group's number of replicas. Setting the
-     * number records every cluster member as a replica, which is correct only if every member has
-     * joined the group.
+     * Throws a gRPC error if a consensus group that runs on all members has not caught up with the
+     * cluster's latest membership change.
+     *
+     * <p>Call this before giving such a group a fixed number of replicas. That step starts by
+     * recording every cluster member as a replica of the group, which would be wrong for a member
+     * that has not joined the group yet.
      */
     private void requireAllMembers(GroupId id) {
         if (directory()

@@ -41,10 +41,13 @@ public record ServedGroup(
         Supplier<Condition> condition) {
 
     /**
-     * The replica's problems. {@code health} names only the worst problem. {@code isCorrupt} and
-     * {@code isDormant} are separate fields, so that a worse problem does not hide these two.
+     * The replica's problems.
      *
-     * @param isDormant whether the replica's store could not be opened
+     * @param health the worst problem only
+     * @param isCorrupt whether the replica's data is corrupt, even if {@code health} names a worse
+     *     problem
+     * @param isDormant whether the replica's store could not be opened, even if {@code health}
+     *     names a worse problem
      */
     public record Condition(ReplicaHealth health, boolean isCorrupt, boolean isDormant) {}
 

@@ -13,17 +13,17 @@ import java.util.concurrent.CompletableFuture;
  * that entry is first. As in etcd, a call that fails or is canceled removes its entry. Runs on the
  * event loop.
  *
- * <p>All calls with the same lease share one queue entry. A client can retry at any member while
- * its earlier call is still joining or leaving the queue. The earlier call must not remove the
- * entry once the retry holds the lock. Three rules ensure that:
+ * <p>All calls with the same lease share one queue entry, which allows a race. A client can retry
+ * at any member and get the lock while its failed earlier call is still cleaning up. If the earlier
+ * call then removed the shared entry, the client would lose the lock without knowing. Three rules
+ * prevent that:
  *
  * <ol>
- *   <li>A call joins by writing the entry. The call removes the entry only if no other call has
- *       written the entry since.
- *   <li>If the entry already exists and is first in the queue when a call joins, that call never
- *       removes the entry.
+ *   <li>A call joins the queue by writing the entry. The call removes the entry only if no other
+ *       call has written the entry since.
+ *   <li>A call never removes an entry that already held the lock when the call joined.
  *   <li>Before a call reports the lock as held, it writes the entry again if the last write came
- *       from another call.
+ *       from another call. By rule 1, that other call can then no longer remove the entry.
  * </ol>
  */
 final class EtcdLockWaiter {
@@ -35,9 +35,9 @@ final class EtcdLockWaiter {
     private static final long WAIT_MILLIS = 3_000;
 
     /**
-     * Sends one lock or campaign request to the group. If {@code createRevision} is 0, the request
-     * joins the lock's queue. Otherwise it waits until the entry with that create revision is
-     * first.
+     * Sends one lock or campaign request to the consensus group. If {@code createRevision} is 0,
+     * the request joins the lock's queue. Otherwise the request waits until the queue entry with
+     * that create revision is first in the queue.
      *
      * <p>If the group's leader runs Quorate 0.4.0, the mod revisions in the response are 0.
      */
@@ -64,8 +64,9 @@ final class EtcdLockWaiter {
     private long written;
 
     /**
-     * The create revision of this call's queue entry, set when the call finds the entry first in
-     * the queue but last written by another call. Until then 0.
+     * The create revision of the queue entry that this call is taking over; 0 if there is none. A
+     * takeover happens when the entry has reached the front of the queue, but another call with the
+     * same lease wrote it last. This call then writes the entry once more.
      */
     private long seenFirst;
 
@@ -90,9 +91,9 @@ final class EtcdLockWaiter {
     }
 
     /**
-     * Adds this call's entry to the queue, without waiting for the lock. The request continues even
-     * if the client cancels the call, because this member needs the response to remove the entry
-     * again.
+     * Adds this call's entry to the queue, without waiting for the lock. If the client cancels the
+     * call, the request still runs to its end, because the cleanup needs the response to know which
+     * entry to remove.
      */
     private void join() {
         CompletableFuture<LockResponse> joined =

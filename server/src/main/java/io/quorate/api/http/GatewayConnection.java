@@ -27,8 +27,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reads one HTTP connection's requests, within size and time limits. It serves one at a time: a
- * pipelined request is dropped, and must be resent on a new connection. Runs on the event loop.
+ * Reads one HTTP connection's requests, within size and time limits. Runs on the event loop.
+ *
+ * <p>HTTP pipelining is not supported. A request that arrives before the previous request is
+ * answered is dropped, and the client must resend it on a new connection.
  */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 

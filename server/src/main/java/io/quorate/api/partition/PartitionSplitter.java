@@ -69,8 +69,9 @@ public final class PartitionSplitter implements CallSplitter {
     /**
      * How to serve one call.
      *
-     * @param chargedTo the group whose share of the node's limits the call uses. The limits are on
-     *     the memory for merging responses, and on outstanding requests to partitions
+     * @param chargedTo the group that the call's resource use is charged to; for a split call, the
+     *     group of partition 0. The node limits each group's share of two resources: memory for
+     *     merging responses, and outstanding requests to partitions
      */
     private record Plan<A>(GroupId chargedTo, Consumer<SplitCall<A>> serve) {}
 
@@ -225,8 +226,9 @@ public final class PartitionSplitter implements CallSplitter {
     }
 
     /**
-     * Throws a gRPC error unless the client has set {@code knows_partitions}. An older client would
-     * mistake one partition's revision for a revision of the whole keyspace.
+     * Throws a gRPC error unless the client has declared, by setting {@code knows_partitions}, that
+     * it understands partitions. Each partition has its own revisions, and an older client would
+     * mistake them for revisions of the whole keyspace.
      */
     private static void requireKnowledge(RequestContext context, String what) {
         if (!context.getKnowsPartitions())
@@ -315,8 +317,9 @@ public final class PartitionSplitter implements CallSplitter {
     }
 
     /**
-     * Throws a gRPC error for an exactly-once write, which must not be rerouted. Its client id is
-     * registered in only one group, so another group could not detect a duplicate.
+     * Throws a gRPC error if the request is an exactly-once write, which must not be rerouted to
+     * another partition. Duplicates are detected by the client's id, and that id is registered only
+     * in the consensus group that the client addressed.
      */
     static void requireUnnumbered(RequestContext context) {
         if (context.getClientId() != 0)

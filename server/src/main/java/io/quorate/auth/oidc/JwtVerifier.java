@@ -146,8 +146,9 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
     }
 
     /**
-     * A note for the error message that lists the claims that the provider left out of the token.
-     * If a user is in more than 200 groups, Entra ID sends a reference instead of the groups claim.
+     * Text to append to an error message, naming the claims that the identity provider left out of
+     * the token. For example, Microsoft Entra ID replaces the groups claim with a reference if the
+     * user is in more than 200 groups.
      */
     private static String omittedClaims(Map<String, Object> claims) {
         return claims.get("_claim_names") instanceof Map<?, ?> omitted

@@ -34,8 +34,8 @@ public record ClusterState(
      * A consensus group whose replicas the planner places, as reported by the group's leader.
      *
      * @param bytes the size of the group's store
-     * @param voters the nodes that currently vote in the group. This may lag behind the voters that
-     *     the group's {@code ReplicaSet} prescribes
+     * @param voters the nodes that vote in the group now. The intended voters are in the group's
+     *     {@code ReplicaSet}, and the two differ until the group has carried out a change
      */
     public record Group(NodeId leader, long bytes, SortedSet<NodeId> voters) {}
 
@@ -87,9 +87,9 @@ public record ClusterState(
     }
 
     /**
-     * Orders the nodes {@code among} for the removal of a replica or voter. The best node to remove
-     * comes last: the least healthy node, in a tie a draining node, and in a further tie the node
-     * whose removal leaves the most zones and hosts.
+     * Compares the given nodes as candidates for losing their replica or vote. The best candidate
+     * sorts last. That is the least healthy node. Ties go first to a node that is being drained,
+     * and then to the node whose removal leaves the others spread over the most zones and hosts.
      */
     Comparator<NodeId> byRemovalOrder(Collection<NodeId> among) {
         return Comparator.comparing(this::health)

@@ -100,10 +100,10 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The loop below gives replicas to the emptiest nodes first. Some moves to a node have to
-        // be postponed until other moves finish. This set holds the source nodes of the postponed
-        // moves, and the rest of the loop takes no replica from them. Otherwise their spare
-        // replicas would go to a fuller node now, and would have to move again later.
+        // The nodes whose spare replicas are reserved for a later move. The loop below fills the
+        // emptiest nodes first, but a move must wait if its source or target is busy with other
+        // moves. Without the reservation, the source's spare replica could go to a fuller node now,
+        // and would have to move again later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
@@ -137,8 +137,9 @@ final class ReplicaBalancer {
     }
 
     /**
-     * Begins the best of the offered moves: the smallest replica from the source node that has the
-     * most replicas. Returns false if no such move can begin now.
+     * Begins one of the offered moves: the move of the smallest replica on the source node that has
+     * the most replicas. Returns false if there is no offer, or if all of the fullest source nodes
+     * are busy with other moves.
      */
     private boolean takeBest(List<WantedMove> offers, NodeId to) {
         ToIntFunction<WantedMove> ofSource = offer -> loads.replicas(offer.from().orElseThrow());
