@@ -39,9 +39,9 @@ final class PlaygroundRelay {
     private final Socket caller;
 
     /**
-     * The path of the file that simulates a partition between this connection's two nodes. While
-     * that file exists, the link is cut. Empty until the two nodes are known. Shared by the two
-     * threads that copy bytes, one in each direction.
+     * The control file for the link between this connection's two nodes. While that file exists,
+     * the relay cuts the link, to simulate a network partition. This field is empty until the relay
+     * knows the two nodes. Both threads that copy bytes, one for each direction, use it.
      */
     private volatile Optional<Path> cut = Optional.empty();
 

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Authorizes one gRPC call, using its method's access policy and this node's current copy of the
- * permissions. Checks when the call begins, at each request, and while the call stays open. Runs on
- * the event loop.
+ * Authorizes one gRPC call. The decision rests on the access policy that the called method
+ * declares, and on this node's current copy of the users and permissions. A call is checked when it
+ * begins, at each request, and again while it stays open. Runs on the event loop.
  */
 public final class CallAuthorizer {
 
@@ -46,13 +46,18 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller seems to lack a permission, but this node leaves the decision to a later
-         * check. Before the call proceeds, this node catches up with the leader, in case the
-         * permission was just granted.
+         * The caller lacks a permission according to this node's copy of the permissions, but the
+         * request goes ahead, and a later check decides. This node first catches up with the
+         * leader, in case the permission was just granted.
          *
-         * <p>Two kinds of request get this verdict. One is a batch of operations in the streaming
-         * Pipeline RPC, because each operation is checked later. The other is an exactly-once
-         * write, because it may be the retry of a write that was already applied.
+         * <p>Two kinds of request get this verdict:
+         *
+         * <ul>
+         *   <li>A batch in the streaming Pipeline RPC, whose operations are later checked one by
+         *       one.
+         *   <li>An exactly-once write. It could be the retry of a write that was applied while the
+         *       caller still had the permission, and only the state machine can tell.
+         * </ul>
          */
         record Doubtful() implements Verdict {}
 
@@ -122,18 +127,18 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether the call has an authorization header, and this node has not yet fetched the latest
-     * users from the leader since it started. Such a node may not know that authentication is on,
-     * and would wrongly ignore the header, so it must catch up first.
+     * Whether this node must catch up with the leader before it reads the call's credential. A node
+     * that has not caught up since it started might not know that authentication is on, and would
+     * then ignore the call's authorization header. False if the call has no such header.
      */
     private boolean mayMissUsers(Metadata headers) {
         return !node.sync().hasCaughtUp() && headers.containsKey(AuthorizationHeader.KEY);
     }
 
     /**
-     * Reads the call's credential, and then runs {@code then}, or passes an error to {@code
-     * refused}. This can involve a wait, to verify a token or to fetch the latest users from the
-     * leader.
+     * Reads the call's credential. Runs {@code then} on success, and passes the error to
+     * {@code refused} on failure. The callback can run later, because this node may first have to
+     * verify a token, or fetch the latest users from the leader.
      */
     public void authenticate(
             Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {
@@ -154,8 +159,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Returns the object that chooses a keyspace for this call's requests, if they do not name a
-     * keyspace. Call this method after the call's credential has been read.
+     * Returns the selector that picks the keyspace for requests that name none. The choice can
+     * depend on the calling user, so call this method only after the credential has been read.
      */
     public KeyspaceSelector selector() {
         boolean isBelieved = port == Port.CLIENTS || node.isMember(remote);
@@ -169,14 +174,14 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Prepares for the client's retry of this call, and then runs {@code then}. If the client used
-     * an API key or a certificate, this node first fetches the latest users from the leader. Any
-     * thread may call this.
+     * Delays an UNAUTHENTICATED error until this node has fetched the latest users from the leader,
+     * so that the client's retry can succeed. Only a caller identified by an API key or a
+     * certificate needs this delay. {@code then} sends the error. Thread-safe.
      *
-     * <p>The reason is that each forwarded call carries its user's generation, a counter that every
-     * sign-out raises. API keys and certificates stay valid after a sign-out. But a node with
-     * outdated users would forward each retry with the old generation, and a member that knows the
-     * new generation would refuse it.
+     * <p>Such a caller can be refused by mistake. When this node forwards a call, it attaches a
+     * counter of the user's sign-outs (the "generation"), and the receiving member refuses an
+     * outdated count. An API key or certificate is still valid after a sign-out, so the retry
+     * succeeds as soon as this node knows the new count.
      */
     public void prepareRetry(Runnable then) {
         boolean outlastsSignOut =
@@ -272,8 +277,11 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes the call, and the request if one is given. {@code permissions} checks the request
-     * if the method's access policy depends on the request's contents.
+     * Authorizes the call and, if present, one of its requests.
+     *
+     * @param permissions tests whether the user's permissions cover the request. Used only for
+     *     methods whose required permissions depend on the request, such as on the keys that it
+     *     names
      */
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
@@ -282,10 +290,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // An EnableAuthRequest with the "open" flag gives the root role to anonymous callers, so
-        // that they can create the first users. Refuse that flag if this node is configured to
-        // reject anonymous callers. Otherwise nobody could create a user, and so nobody could sign
-        // in.
+        // The "open" flag turns authentication on with the root role granted to anonymous callers,
+        // who then create the first users. That cannot work on a node that is configured to reject
+        // anonymous callers: everybody would be locked out. So such a node refuses the flag.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -323,11 +330,11 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Checks the call's credential. For a forwarded call, also checks that a member forwarded it.
+     * Checks that the call's credential is valid, without checking any permission. A forwarded call
+     * must also have come from a member of the cluster.
      *
-     * <p>Permissions are not checked, because an open watch does not need that check here. If the
-     * watch's user loses the permission, the replica itself ends the watch, at exactly the revision
-     * of that change.
+     * <p>This is enough to recheck an open watch. If the user loses the permission to read the
+     * watched keys, the replica ends the watch itself, at the exact revision of that loss.
      */
     public Verdict checkCredential() {
         if (!areUsersOn()) return whileUsersAreOff();
@@ -341,8 +348,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * The decision while authentication is off. Even if this node is configured to refuse anonymous
-     * callers, the status call is allowed, because joining nodes and kvctl need it.
+     * The verdict while authentication is off. Every call is allowed, unless this node is
+     * configured to refuse anonymous callers. Such a node still allows the methods that need no
+     * sign-in, and the status call, which joining nodes and kvctl need.
      */
     private Verdict whileUsersAreOff() {
         boolean isOpen =
@@ -366,9 +374,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes a caller that has only a node certificate. A node that is not a member is treated
-     * as the anonymous user. It is not simply refused, because a joining node must be able to ask
-     * for the status.
+     * Authorizes another node that calls the client port with only its node certificate. If that
+     * node is not a member of the cluster, it is treated as the anonymous user instead of being
+     * refused, because a node must be able to ask for the cluster's status before it has joined.
      */
     private Verdict ofNodeAsClient() {
         if (node.isMember(remote)) return ofNode();
@@ -385,15 +393,15 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. Two kinds of request pass here even if the caller lacks a permission.
-     * A batch of operations in the streaming Pipeline RPC passes because each operation is checked
-     * later. An exactly-once write passes because it may be the retry of a write that already
-     * succeeded, which only the state machine can tell.
+     * Authorizes one request. If the caller lacks a permission, the request is refused, except in
+     * two cases that get {@link Verdict.Doubtful} and are decided later. A batch in the streaming
+     * Pipeline RPC has its operations checked one by one. An exactly-once write is checked by the
+     * state machine, which alone can tell whether it retries a write that already succeeded.
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
-        // Only root, or a user who signed in with a password and so has a token, may set a
-        // password. Otherwise the thief of an API key or certificate could set one, and keep access
-        // after the key or certificate is revoked.
+        // To set a password, a user other than root must have signed in with the old password,
+        // which the sign-in token proves. Otherwise someone who stole an API key or certificate
+        // could set a password, and keep access after the stolen credential is revoked.
         boolean knowsPassword =
                 credential instanceof Credential.Token
                         || credential instanceof Credential.Forwarded;
@@ -436,10 +444,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether this call's gRPC method is allowed even on a member that has had no leader for a long
-     * time. Such a member refuses other calls, because its copy of the permissions may be outdated.
-     * But an operator must still be able to see why there is no leader, and to promote a standby
-     * site.
+     * Whether the called method is one that an operator needs during an outage, for example to see
+     * why there is no leader, or to promote a standby site. A member that has had no leader for a
+     * long time allows only these methods, because its copy of the permissions could be outdated.
      */
     private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE

@@ -42,9 +42,9 @@ final class BackupChoice {
     }
 
     /**
-     * Chooses the backup that {@code --name} names, or else the newest backup. {@code listed} also
-     * includes incomplete backups, which are never chosen. Prints a warning for each incomplete
-     * backup that is newer than the chosen backup.
+     * Chooses from {@code listed} the backup given by {@code --name}, or else the newest backup.
+     * Skips incomplete backups, and prints a warning for each one that is newer than the chosen
+     * backup.
      */
     Entry choose(KvctlCommand command, BackupStore store, List<Entry> listed) throws BackupError {
         List<Entry> named =

@@ -36,9 +36,9 @@ sealed interface Action {
     record StopClients(List<String> keyspaces) implements Action {}
 
     /**
-     * A marker in a step's list of actions. It tells the operator to note down the remaining
-     * actions, which put a keyspace's keys back, and to finish them all. A later run of the doctor
-     * will not repeat this advice, because the cluster looks healthy even without the keys.
+     * Tells the operator to save the list of the step's remaining actions, and to finish them all
+     * even after an interruption. These actions import a keyspace's exported keys again. The doctor
+     * will not advise them a second time, because the cluster looks healthy without those keys.
      */
     record MustFinish() implements Action {}
 

@@ -90,9 +90,11 @@ record Divisions(ClusterView cluster, GroupState group) {
     }
 
     /**
-     * Whether a member's replica has yet to apply entries that the leader's log still holds, and
-     * may then agree with another replica. A replica that needs a snapshot does not catch up: no
-     * snapshot is sent until the operator has chosen which of the diverged states to keep.
+     * Whether a member's replica is behind, and can catch up from the leader's log. Once it has
+     * caught up, its state could turn out to match another replica's.
+     *
+     * <p>False for a replica so far behind that it needs a snapshot. While the replicas' states
+     * differ, no snapshot is sent until the operator has chosen which state to keep.
      */
     private boolean isCatchingUp(String id) {
         Optional<GroupReplicaFacts> leader = group.leader().map(group.replicas()::get);
@@ -164,9 +166,10 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // If the number of voters is even, add a member to make it odd. Replacing a member could
-        // leave the voters evenly split between two states: the new member might rebuild its state
-        // from the log, instead of copying the state that the operator chose.
+        // With an even number of voters, add a member instead of replacing one, so that there can
+        // be no tie. A new member does not always get the state that the operator chose: it can
+        // rebuild its state from the log instead. So a replacement could leave the voters evenly
+        // split between two states.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

@@ -126,9 +126,9 @@ public final class GetCommand extends ReadCommand {
     }
 
     /**
-     * The {@code kvctl resolve} command to suggest for merging the key's conflicting values. It
-     * addresses the same cluster as this command, and has a placeholder VALUE for the user to fill
-     * in.
+     * The {@code kvctl resolve} command line that is suggested to the user when a key has
+     * conflicting values. It would replace them with one value, shown as the placeholder VALUE. It
+     * targets the same cluster and keyspace as this {@code get}.
      */
     private String resolveCommand(Bytes key, Siblings found) {
         var words = new StringJoiner(" ").add("kvctl resolve --seen " + found.context());

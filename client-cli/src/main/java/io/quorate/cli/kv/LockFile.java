@@ -13,11 +13,12 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A lock that lets one process at a time read and replace a data file. Replacing the data file
- * would drop a lock held on that file, so the lock is held on a separate lock file next to it.
+ * would drop a lock held on that file, so the lock is held on a separate lock file next to it. A
+ * lock file left by a killed process blocks nobody.
  *
- * <p>To release the lock, the holder deletes the lock file, and then writes a marker byte through
- * its open handle. A waiter that still has the deleted file open sees the marker, and opens a new
- * lock file. A lock file left by a killed process blocks nobody.
+ * <p>The holder deletes the lock file when it is done. A waiting process could still have the
+ * deleted file open, and would then lock a file that excludes nobody. To prevent that, the holder
+ * writes a marker byte into the deleted file. A process that sees the marker opens a new lock file.
  */
 record LockFile(Path path, FileChannel channel) implements AutoCloseable {
 

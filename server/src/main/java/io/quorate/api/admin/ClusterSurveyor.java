@@ -62,10 +62,11 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Polls this node and its peers, and passes the resulting survey to {@code then}. Skips {@code
-     * then} if the client has canceled the call. If {@code then} throws a gRPC error, the call
-     * fails with that error. This method itself throws a gRPC error if too many surveys are in
-     * progress.
+     * Polls this node and its peers, and passes the resulting survey to {@code then}. Throws a gRPC
+     * error if too many surveys are in progress.
+     *
+     * @param then not run if the client has canceled the call. If it throws a gRPC error, the call
+     *     fails with that error
      */
     void survey(StreamObserver<?> call, Consumer<ClusterSurvey> then) {
         if (open >= OPEN_MAX) throw failures.of(new Failure.Overloaded("checks of the members"));

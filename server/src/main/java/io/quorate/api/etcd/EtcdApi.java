@@ -46,12 +46,12 @@ public final class EtcdApi {
     /**
      * The cluster membership, and this node's status in it, as the etcd API needs them.
      *
-     * @param members lists the members with their client addresses. Given a keyspace name, it
-     *     returns the addresses of that keyspace's dedicated ports instead
-     * @param isFenced whether the node's site has stopped serving, because another site was or may
-     *     be promoted
-     * @param isExcluded whether the node was removed from the cluster, or has lost its disk
-     * @param silenceNanos for how long the node has heard from no other member
+     * @param members lists the members with their client addresses. If its argument names a
+     *     keyspace, each address is instead that of the member's etcd port for only that keyspace
+     * @param isFenced whether this node's site (data center) has stopped serving, because a standby
+     *     site has taken over as the primary, or could be about to
+     * @param isExcluded whether this node was removed from the cluster, or has lost its disk
+     * @param silenceNanos the time since this node last heard from any other member
      */
     public record Membership(
             Function<Optional<String>, List<Member>> members,
@@ -212,9 +212,9 @@ public final class EtcdApi {
     }
 
     /**
-     * Falls back to the default keyspace when the keyspace of an Authenticate, AuthStatus or
-     * MemberList call cannot be resolved. There is one exception: MemberList fails if its keyspace
-     * does not exist, for example because the keyspace was deleted.
+     * Handles a failed lookup of the caller's keyspace, for the methods that touch no keys:
+     * Authenticate, AuthStatus and MemberList. The default keyspace serves the call instead. Only a
+     * MemberList call for a keyspace that does not exist fails.
      */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
@@ -264,13 +264,13 @@ public final class EtcdApi {
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // If this member has lost its leader, refuse a sign-in, so that the client tries another
-        // member. etcd's Go client signs in before each new stream, and other members might not
-        // recognize an auth token issued here.
+        // A member that has lost its leader refuses sign-ins, so that the client signs in at
+        // another member. etcd's Go client signs in before each new stream, and would otherwise get
+        // an auth token that the other members might not recognize.
         //
-        // The exception is a cluster in which some user has their own default ("home") keyspace.
-        // That keyspace's consensus group can still work while the group that stores the users has
-        // no leader, so the user must be able to sign in.
+        // Sign-ins stay allowed if any user has a default keyspace of their own (a "home"). The
+        // missing leader is that of the consensus group that stores the users. A home keyspace can
+        // be in another group that still works, and its user must be able to reach it.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

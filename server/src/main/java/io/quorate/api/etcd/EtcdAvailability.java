@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this member accepts etcd clients for one consensus group. The member refuses them
- * in three cases: it is still far behind after starting, it was removed from the cluster, or it has
- * lost its disk. The reason is that etcd clients spread their calls over all members that respond,
- * and expect lagging or removed members not to respond. Runs on the event loop.
+ * Decides whether this member serves etcd clients from its replica of one consensus group. etcd
+ * clients spread their calls over all members that respond, so a member with stale data must refuse
+ * them. This member refuses while it is far behind after a start, if it was removed from the
+ * cluster or has lost its disk, or if the replica itself accepts no calls. Runs on the event loop.
  */
 final class EtcdAvailability {
 
@@ -19,9 +19,9 @@ final class EtcdAvailability {
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * For this long after a member starts, it delays even the reads that need no leader, while it
-     * looks for the group's leader. This is long enough to find an existing leader, so that the
-     * member's first response is up to date.
+     * How long a member that has just started delays serializable reads while it looks for the
+     * group's leader. Such reads need no leader, but could return stale data right after a start.
+     * If a leader exists, the member finds it within this time, and catches up before it responds.
      */
     private static final long STARTING_LOCAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -71,8 +71,9 @@ final class EtcdAvailability {
     }
 
     /**
-     * Starts polling whether the replica has caught up, unless polling has already started. It
-     * starts on demand, so a group that no etcd client uses costs nothing.
+     * Starts checking periodically whether the replica has caught up. Does nothing if the checks
+     * have already started. They start only on demand, so that a consensus group that no etcd
+     * client uses is never checked.
      */
     void begin() {
         if (isChecking) return;
@@ -110,8 +111,9 @@ final class EtcdAvailability {
     }
 
     /**
-     * Whether this member is far behind. A member without a leader never counts as behind: it
-     * cannot catch up anyway, so it serves the calls that need no leader.
+     * Whether this member is far behind: it has known a leader for {@link #CATCH_UP_NANOS}, and has
+     * still not caught up since its start. A member without a leader cannot catch up. It does not
+     * count as behind, so that it can serve the calls that need no leader.
      */
     private boolean isBehind() {
         return !hasCaughtUp
@@ -134,16 +136,18 @@ final class EtcdAvailability {
     }
 
     /**
-     * Holds back a call that reads or writes keys while this member catches up after its start.
-     * Fails if this member is far behind or was removed from the cluster.
+     * Completes when a call that reads or writes keys may proceed. Right after this member's start,
+     * that means waiting for the member to catch up. The future fails if this member refuses etcd
+     * clients, for example because it is far behind or was removed from the cluster.
      */
     CompletableFuture<Void> admit() {
         return settled.thenRun(this::requireAvailable);
     }
 
     /**
-     * Holds back a read that needs no leader while this member catches up after its start. Fails in
-     * the same cases as {@link #admit}, but can stop waiting sooner.
+     * Like {@link #admit}, for a read that needs no leader, such as a serializable read. If a
+     * member that has just started finds no leader, such a read stops waiting sooner than other
+     * calls.
      */
     CompletableFuture<Void> admitLocal() {
         return settledLocally.thenRun(this::requireAvailable);

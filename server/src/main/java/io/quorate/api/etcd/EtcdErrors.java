@@ -85,9 +85,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (AccessErrors.isNotMember(status)) return EtcdAvailability.turnedAway().getStatus();
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // A call with an expired auth token counts as unauthenticated, so it gets only a small
-        // memory budget. If the call exceeds that budget, report an invalid token rather than
-        // overload, so that the client signs in again.
+        // Unauthenticated calls get only a little memory, and fail as overloaded if they need more.
+        // That also hits a client whose auth token has expired. Tell such a client that its token
+        // is invalid, so that it signs in again.
         boolean hasEndedToken =
                 meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()
@@ -96,9 +96,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // etcd's clients never reopen a stream that failed with "no leader", so report a timeout
-        // instead. Keep "no leader" only if the client set the require-leader header and this
-        // member is not leaving. A member is leaving if it is shutting down, was removed or has
-        // lost its disk.
+        // instead. A client that set the require-leader header has asked for "no leader", and gets
+        // that error. But if this member is shutting down, was removed or has lost its disk, even
+        // that client gets a timeout, so that it reopens the stream at another member.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;
@@ -110,8 +110,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
     }
 
     /**
-     * The error reason to report to etcd clients. If the requested revision belongs to a deleted
-     * keyspace that had the same name, reports COMPACTED, so that the client reads its keys again.
+     * The error reason to report to etcd clients. This is Quorate's own reason, except when a
+     * keyspace was deleted and recreated, and the client asks for a revision of the deleted
+     * keyspace. That client gets COMPACTED, which makes it list its keys again.
      */
     static ErrorReason reasonOf(ErrorDetail detail) {
         boolean isOfDeleted =

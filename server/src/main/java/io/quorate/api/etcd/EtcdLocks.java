@@ -187,8 +187,9 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // Quorate returns INVALID for an oversized value or a bad leader key. If the value is
-        // within the size limit, the key must be bad, so report etcd's "not leader".
+        // Quorate returns INVALID both for an oversized value and for an invalid leader key. etcd's
+        // error for an invalid leader key is "not leader". So translate INVALID to that error
+        // whenever the value's size cannot be the cause.
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves range reads. etcd's API returns a range in one response, so all pages are first collected
- * in memory. Calls that need several pages run one at a time. Otherwise their partial results could
- * fill the memory, and none could finish. Runs on the event loop.
+ * Serves etcd's range reads. Quorate reads a large range in pages, but etcd's API returns it in one
+ * response, so all pages are first collected in memory. Reads that need several pages run one at a
+ * time. Otherwise their partial results could fill the memory, and no read could finish. Runs on
+ * the event loop.
  */
 final class EtcdRanges {
 
@@ -58,9 +59,10 @@ final class EtcdRanges {
     }
 
     /**
-     * Reads a range. Counting the keys can take a second request at the same revision. If a
-     * compaction removes that revision in between, starts over, unless the client asked for a past
-     * revision.
+     * Reads a range, and retries if a compaction interferes. A read can take two requests at the
+     * same revision: one for the keys, and one for their total count. If that revision is compacted
+     * between the two, the read starts over at the newest revision. A read of a past revision that
+     * the client chose is not retried.
      */
     private CompletableFuture<Etcd.RangeResponse.Builder> readUncompacted(
             EtcdCall call, RangeQuery query, long startNanos) {
@@ -87,9 +89,12 @@ final class EtcdRanges {
     }
 
     /**
-     * Completes the future {@code room} once the response fits into the node's memory for unread
-     * responses, or into the keyspace's share of that memory. This method is static so that its
-     * waiting callback holds no reference to the pages, which can then be freed if the call ends.
+     * Completes {@code room} once there is memory for a response of this size. {@code node} is the
+     * node's memory for responses that clients have not read yet, and {@code share} is the part
+     * guaranteed to the keyspace. Space in either is enough.
+     *
+     * <p>This method is static so that its callback does not keep the collected pages in memory
+     * after the call has ended.
      */
     private static void completeWithRoom(
             ResponseBudget node, ResponseBudget share, long bytes, CompletableFuture<Void> room) {
@@ -164,9 +169,9 @@ final class EtcdRanges {
         private boolean takeTurn() {
             turn = Optional.of(turns.add(call.node().keyspace().id(), call.meter().responses()));
             call.onEnd(() -> awaited.completeExceptionally(Status.CANCELLED.asRuntimeException()));
-            // While this read has its turn, exempt it from its keyspace's memory limit for
-            // responses. Multi-page reads run one at a time, so if this read paused at that limit,
-            // it would block the multi-page reads of all other keyspaces.
+            // Once this read reaches the front of the queue, exempt it from its keyspace's limit on
+            // memory for responses. Multi-page reads run one at a time, so if this read paused at
+            // that limit, it would block the multi-page reads of all other keyspaces.
             awaited = turn.get().begun.thenRun(() -> call.meter().setAdmitted(true));
             isQueued = !awaited.isDone();
             return !isQueued;
@@ -246,10 +251,11 @@ final class EtcdRanges {
         }
 
         /**
-         * Adds a page, and returns whether to read the next page. If the range is too large for
-         * memory and the request has a limit, the result is cut short. If such a request has no
-         * limit, it fails instead, because Kubernetes would ignore the {@code more} flag and take
-         * the partial result as complete.
+         * Adds a page to the response, and returns whether to read the next page.
+         *
+         * <p>If the range is too large for memory, a request with a key limit gets a shorter result
+         * with the {@code more} flag set. A request without a limit fails, because Kubernetes
+         * ignores that flag on such requests, and would take the partial result as complete.
          */
         private boolean add(RangeResponse page) {
             boolean isComplete = page.getLast();

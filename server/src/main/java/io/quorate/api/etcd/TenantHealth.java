@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers the gRPC health check, and so also etcd's {@code /health}, for a tenant: a client that
- * uses a keyspace other than the default. The answer depends only on the health of the consensus
- * group that stores the tenant's keyspace. Runs on the event loop.
+ * Answers gRPC health checks from clients that use a keyspace other than the default keyspace. Such
+ * a client is told only whether the consensus group that stores its keyspace is healthy. etcd's
+ * HTTP endpoint {@code /health} gives the same answer. Runs on the event loop.
  */
 record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts ports)
         implements ServerInterceptor {
@@ -28,9 +28,9 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // // Skip the keyspace lookup for a health probe that presents a node's certificate. The
-        // lookup finds a user's default keyspace, and a node has none. The lookup could also wait
-        // for the consensus group that stores the users, and such a probe must not wait.
+        // A probe that presents a node's certificate and names no keyspace gets the ordinary health
+        // check. Only users have a default keyspace of their own, so there is nothing to look up. A
+        // lookup could also make the probe wait for the consensus group that stores the users.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);

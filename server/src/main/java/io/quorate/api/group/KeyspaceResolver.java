@@ -68,9 +68,10 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The revision at which the named keyspace was created in group 1, whose keyspaces share one
-     * revision counter. Earlier revisions may belong to a deleted keyspace of the same name.
-     * Returns 0 in any other group, because such a group holds only one keyspace.
+     * The revision at which the named keyspace was created. This matters only in the metadata group
+     * (group 1), where many keyspaces share one revision counter, so that an earlier revision could
+     * belong to a deleted keyspace of the same name. Every other consensus group holds a single
+     * keyspace, and there the result is 0.
      */
     public long createdRevision(String name) {
         if (!failures.group().isFirst()) return 0;
@@ -78,19 +79,20 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision could belong to an earlier, deleted keyspace with the same name. Two
-     * conditions must hold. The revision is older than the current keyspace's creation, and it does
-     * not exceed the high-water mark of revisions that the cluster keeps for this keyspace name.
-     * Keyspaces that were deleted before cluster version 10 left no such mark.
+     * Whether a revision could belong to a deleted keyspace whose name has since been reused. That
+     * is so if the revision is older than the current keyspace, and is at most the upper bound that
+     * the cluster has recorded for the revisions of deleted keyspaces with this name. No such bound
+     * was recorded for keyspaces deleted before cluster version 10.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
     }
 
     /**
-     * The id of the keyspace that a fencing token names. If the keyspace is known not to exist,
-     * returns an id that no keyspace has, so that the token is rejected as stale. Throws a gRPC
-     * error if the keyspace is, or could be, in another group.
+     * The id of the keyspace that holds the lock named in a write's fencing token. If that keyspace
+     * is known not to exist, returns an unused id, so that the state machine rejects the token as
+     * stale. Throws a gRPC error if the keyspace is, or could be, in a different consensus group
+     * from the write.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -117,12 +119,12 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Looks up the id of a write's keyspace, and passes the id to {@code then}. Because the write
-     * uses the id, it cannot go to a later keyspace that reuses the name.
+     * Looks up the id of a write's keyspace, and passes the id to {@code then}. Writes carry the id
+     * instead of the name, so that a delayed write cannot land in a new keyspace of the same name.
      *
-     * @param then can throw a gRPC error. If this node already knows the keyspace, {@code then}
-     *     runs at once, and this method throws that error. If {@code then} runs later, the error
-     *     fails the call
+     * @param then runs at once if this node knows the keyspace, and otherwise after the node has
+     *     caught up. A gRPC error that it throws propagates out of this method in the first case,
+     *     and fails the call in the second
      */
     public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
         resolve(ofWrite(write), write.getKeyspace(), call, then);
@@ -230,9 +232,9 @@ public record KeyspaceResolver(
                         mailbox.accept(request.apply(this));
                     }
 
-                    // If the keyspace belongs to another group, redirects the client instead of
-                    // reporting the failure. The wrong group may be the only cause of the failure,
-                    // because each group numbers its revisions separately.
+                    // If the keyspace is stored in another consensus group, redirect the client
+                    // there instead of reporting the failure. The read could well succeed there:
+                    // for example, a revision of that group need not exist in this group.
                     @Override
                     public void failed(Failure why) {
                         if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
@@ -258,10 +260,11 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Looks up a keyspace's id with a linearizable read, and passes the id to {@code then}. If the
-     * read fails, the client is redirected to the keyspace's last known group. The redirect keeps
-     * the other groups reachable while the metadata group (group 1), which stores the list of all
-     * keyspaces, is down.
+     * Looks up a keyspace's id with a linearizable read, and passes the id to {@code then}.
+     *
+     * <p>The read can fail because the metadata group (group 1), which lists all keyspaces, is
+     * down. If the read fails, the client is redirected to the consensus group in which this node
+     * last knew the keyspace to be. So keyspaces in other groups stay reachable during that outage.
      */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
         Runnable refuse = () -> caller.refused(notHere(name));

@@ -33,8 +33,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Posts commands to their group's {@link ReplicaMailbox}, and responds with the outcomes. The
- * replica proposes each command, and calls back once it is applied or has failed.
+ * Submits commands to this node's replica of a consensus group, through its {@link ReplicaMailbox}.
+ * The replica proposes each command for the log. Once the command is applied or has failed, this
+ * class sends the outcome to the client.
  */
 public record WriteSubmitter(
         ReplicaMailbox mailbox, ResponseHeaders headers, GrpcErrors failures, CallListener calls) {
@@ -99,9 +100,11 @@ public record WriteSubmitter(
     }
 
     /**
-     * The error for a command that the state machine rejected. A retry is rejected if an earlier
-     * attempt was applied but its result is no longer cached. In that case the error also carries a
-     * response header with the revision, because the write did take effect.
+     * The gRPC error for a command that the state machine rejected.
+     *
+     * <p>One rejection means that the write did take effect: the client retried an exactly-once
+     * write that was already applied, and whose result is no longer cached. That error also carries
+     * a response header with the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection);

@@ -62,8 +62,8 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     @Override
     void begin() {
         if (hasExpired()) {
-            // The write's timeout has passed, but the client may still be waiting, and will then
-            // retry the write. End the stream, so that no later write takes effect before that
+            // The write has timed out before it was submitted, and the client could retry it. End
+            // the stream, so that the writes queued behind this one cannot take effect before the
             // retry.
             StatusRuntimeException why = WriteTimeouts.expired();
             stream.endAfter(this, why);
@@ -110,13 +110,13 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Normally the stream continues, and the error
-     * tells the client not to retry the write, because later operations might already have taken
-     * effect.
+     * Reports a write that the state machine rejected. Normally the stream continues. The error
+     * then tells the client not to retry, because the retry would be applied after later operations
+     * of the stream.
      *
-     * <p>The stream ends in one case: the write was rejected because a write with an earlier
-     * sequence number is missing. This happens only to a client that has asked for its exactly-once
-     * writes to be applied in the order of their sequence numbers.
+     * <p>The exception is a gap in the sequence numbers: the client has asked for its exactly-once
+     * writes to be applied in order, and an earlier write is missing. That rejection ends the
+     * stream.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -85,12 +85,13 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
     }
 
     /**
-     * Puts a nonzero revision in the header, if any partition has one. A merged response normally
-     * has revision 0, but a client that predates partitions takes 0 to mean an empty keyspace.
+     * Fills in the header's revision for an old client that does not know about partitions. A
+     * response merged from several partitions normally has revision 0, which such a client takes to
+     * mean an empty keyspace.
      *
-     * <p>This method picks the partition with the lowest nonzero revision, and copies both its
-     * revision and its group id into the header. The group id is needed because the client's
-     * session remembers each revision as a revision of the group that the header names.
+     * <p>The header gets the lowest nonzero revision of any partition, if there is one. It also
+     * gets the id of that partition's consensus group, because the client's session tracks
+     * revisions by group.
      */
     private static void nameLowestRevision(
             ResponseHeader.Builder header, List<ResponseHeader> parts) {

@@ -29,11 +29,11 @@ public final class RingRequests {
     private RingRequests() {}
 
     /**
-     * Chooses the replicas and quorum settings (together called the ring) of a new quorum keyspace.
+     * Chooses the replicas and the read and write quorums of a new quorum (leaderless) keyspace.
      *
      * @param hosts the members that can hold a replica
-     * @param requireNewVersion a check that throws if the cluster's version is below 7. It is
-     *     called with the name of each requested feature that needs version 7
+     * @param requireNewVersion called with the name of each requested feature that needs cluster
+     *     version 7. It throws if the cluster is older
      */
     public static Route newRoute(
             CreateKeyspaceRequest request,
@@ -90,12 +90,12 @@ public final class RingRequests {
     }
 
     /**
-     * The replicas and quorum settings that a request to alter a keyspace asks for. The request is
-     * applied to the current configuration or, if a change is already pending, to the result of
-     * that change.
+     * The replicas and quorum settings that a keyspace will have after this alter request. What the
+     * request leaves out is derived from the keyspace's current configuration. If an earlier change
+     * is still pending, the result of that change counts as the current configuration.
      *
-     * @param hosts gives the members that may get a replica. It is called only if replicas have to
-     *     be placed
+     * @param hosts supplies the members that can hold a replica. Called only if the request names
+     *     replicas or changes their number
      */
     public static Ring.Target target(
             AlterKeyspaceRequest request,

@@ -12,15 +12,18 @@ public final class TokenBucket {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Caps a user's token debt: the bucket is full again at most this long after tokens were last
-     * taken. Watch responses are never delayed, and take tokens even from an empty bucket, so
-     * without this cap the debt could grow without end.
+     * The longest time that a user's bucket can need to become full again. This caps how far the
+     * balance can go negative. The cap is needed because watch responses are never delayed, and so
+     * keep taking tokens from an empty bucket.
      */
     private static final long USER_REFILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerToken;
 
-    /** The bucket counts as empty while it needs longer than this to refill completely. */
+    /**
+     * The time that a just emptied bucket needs to become full. The balance is stored as the time
+     * left until the bucket is full, so requests must wait while more than this time is left.
+     */
     private final long emptyNanos;
 
     private final long refillNanosMax;
