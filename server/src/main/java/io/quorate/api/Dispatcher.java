@@ -32,21 +32,21 @@ import io.quorate.v1.WatchRequest;
 import java.util.Optional;
 
 /**
- * Takes every call through the same steps. That includes the calls of Quorate's gRPC API, of the
- * HTTP API and of the console, and etcd calls after their translation to Quorate's API. The steps
- * run in this order:
+ * Authenticates, authorizes, limits and routes every call: those of Quorate's gRPC API, of the HTTP
+ * API and of the console, and etcd calls after their translation to Quorate's API. The steps run in
+ * this order:
  *
  * <ol>
  *   <li>When the call opens: check its headers, begin its audit record, authenticate the caller,
  *       select the keyspace, authorize the method, and start reading.
- *   <li>For each request: choose the group, authorize the request, apply the limits of its user and
- *       its stream, and accept it.
- *   <li>Once: ask the {@link Router} for the call's route, and start the call there. A unary call
- *       is routed when its client has half-closed. A stream is routed at once, or with its first
- *       request if that decides the route.
+ *   <li>For each request: choose the consensus group, authorize the request, apply the user's and
+ *       the stream's limits, and accept the request.
+ *   <li>Once per call: ask the {@link Router} where the call is to be served, and start it there.
+ *       For a unary call, this happens when the client has finished sending. For a stream, it
+ *       happens at once, or on the first request if the route depends on that request.
  * </ol>
  *
- * <p>A call is served by the service method of the same name, in the call's group. For example, a
+ * <p>The call then reaches the service method of the same name in the chosen group. For example, a
  * put reaches {@code api.kv.KvService.put}. Runs on the event loop.
  */
 public record Dispatcher(
@@ -131,9 +131,8 @@ public record Dispatcher(
         private Optional<Q> first = Optional.empty();
 
         /**
-         * Whether this node's last attempt to bring its users and keyspaces up to date succeeded.
-         * The node gets both from the leader of group 1, the consensus group that stores the
-         * cluster's metadata.
+         * Whether the last {@link #catchUp} for this call succeeded in bringing this node's copy of
+         * the users and keyspaces up to date.
          */
         private boolean hasCaughtUp;
 
@@ -199,8 +198,8 @@ public record Dispatcher(
         }
 
         /**
-         * Finds the keyspace for requests that name none. A header of the call can specify that
-         * keyspace; otherwise it is the user's own default ("home") keyspace. The keyspace
+         * Selects the keyspace to use for requests that do not name a keyspace. The choice comes
+         * from a header of the call, or else is the user's default ("home") keyspace. The keyspace
          * determines which consensus group serves the call.
          */
         private void selectKeyspace() {
@@ -230,8 +229,8 @@ public record Dispatcher(
 
         private void startReading() {
             // Once the caller is identified, lift the stricter memory limits for unauthenticated
-            // calls. Even an etcd call with a valid credential starts under those limits, if this
-            // node is behind the leader and does not know the credential yet.
+            // calls. An etcd call can have started under those limits despite a valid credential,
+            // if this node was behind the leader and did not know the credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
@@ -297,9 +296,9 @@ public record Dispatcher(
         }
 
         /**
-         * Pauses the call while this node catches up on users and keyspaces from the leader of
-         * group 1, the consensus group that stores them. Then runs {@code then}, whether or not the
-         * catch-up succeeded.
+         * Pauses the call while this node updates its copy of the users and keyspaces from the
+         * leader of the metadata group (group 1). Then runs {@code then}, whether or not the update
+         * succeeded.
          */
         private void catchUp(int heldBytes, Runnable then) {
             steps.pause();
@@ -332,9 +331,9 @@ public record Dispatcher(
         }
 
         /**
-         * If the request is a batch of operations in the streaming Pipeline RPC, subtracts the time
-         * that the batch has waited on this node from its write timeouts. This is done even if the
-         * batch will be forwarded. Any other request is returned unchanged.
+         * Shortens the write timeouts in a batch of operations (a {@code PipelineRequest}) by the
+         * time that the batch has already waited on this node. Does so even if the batch will be
+         * forwarded to another member. Any other request is returned unchanged.
          */
         @SuppressWarnings("unchecked") // The batch keeps its type.
         private Q withTimeLeft(Q request, long arrivedNanos) {
@@ -344,8 +343,9 @@ public record Dispatcher(
         }
 
         /**
-         * Passes an authorized request on to the service. If the call has only one request, that
-         * request is held until the client half-closes the call.
+         * Passes an authorized request on to the service. For a method that takes only one request,
+         * this is delayed until the client signals that it has finished sending (gRPC's
+         * half-close).
          */
         private void accept(Q request) {
             authorizer.admitted();
@@ -359,9 +359,9 @@ public record Dispatcher(
         }
 
         /**
-         * Authorizes a single-request call again if its authorization is out of date. Such a call
-         * is not served until the client half-closes. By then, permissions may have changed or the
-         * token may have expired.
+         * Authorizes a held-back request again if the earlier authorization is out of date. A call
+         * with a single request is not served until the client has finished sending, and by then
+         * the permissions may have changed or the token may have expired.
          */
         private void authorizeAgainIfOutdated() {
             if (first.isPresent() && authorizer.isOutdated()) authorize(first);
@@ -376,8 +376,9 @@ public record Dispatcher(
         }
 
         /**
-         * Routes the call, starts it locally or at another member, and delivers the request and
-         * half-close received so far. Does nothing if the call has already started.
+         * Routes the call, and starts it on this node or on another member. Then passes on what the
+         * client has already sent: its first request and its end of stream (half-close), if any.
+         * Does nothing if the call has already started.
          */
         private void serve() {
             if (call.isStarted()) return;
@@ -397,9 +398,9 @@ public record Dispatcher(
         }
 
         /**
-         * Authorizes an open stream again. For a watch, only the credential is checked here. The
-         * replica checks the watch's read permission, and ends the watch at the exact revision that
-         * revokes it.
+         * Checks that an open stream is still authorized. For a watch, this checks only that the
+         * caller's credential is still valid. The watch's read permission is left to the replica,
+         * which can end the watch at the exact revision at which the permission is revoked.
          */
         @Override
         public void reauthorize() {
@@ -414,10 +415,12 @@ public record Dispatcher(
         }
 
         /**
-         * Refuses the call. A refusal tells the client that none of its unanswered requests took
-         * effect. That would be false for a stream whose writes the service is still executing. So
-         * for a stream that can write, this method half-closes the stream, and sends the refusal
-         * only after the service's last response.
+         * Ends the call with an error, which tells the client that none of its unanswered requests
+         * took effect.
+         *
+         * <p>On a stream that can write, the service might still be executing earlier requests. So
+         * such a stream only stops taking new requests, and gets the error after the service's last
+         * response.
          */
         private void refuse(StatusRuntimeException why) {
             if (isOver) return;

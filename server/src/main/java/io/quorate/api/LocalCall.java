@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A call that starts inside this process, for a client of etcd's API, of an HTTP route or of the
- * console. The dispatcher and the services cannot tell it from a gRPC call. Runs on the event loop,
- * but the service may respond from any thread.
+ * An in-process gRPC call, which the node makes to its own services on behalf of a client of etcd's
+ * API, of the HTTP API or of the console. To the dispatcher and the services it looks like a call
+ * from the network. Runs on the event loop, but the service may respond from any thread.
  */
 public final class LocalCall<Q, A> extends ServerCall<Q, A> {
 
@@ -75,8 +75,8 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /**
      * Creates a call that has not started yet.
      *
-     * @param tracers record the call's memory use and metrics. Pass an empty list if this call
-     *     serves another call that already records them
+     * @param tracers the tracers that record the call's memory use and metrics. Pass an empty list
+     *     if this call is made on behalf of an outer call that is already traced
      */
     public LocalCall(
             EventLoop loop,

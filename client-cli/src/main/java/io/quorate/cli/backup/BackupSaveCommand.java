@@ -183,9 +183,9 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * The cluster's current and earlier histories (timelines); empty if the request fails. The
-     * failure is ignored, because the snapshot request that follows will fail too, with a more
-     * precise error.
+     * The timelines of the cluster's data, of which each restore or failover begins a new one.
+     * Returns an empty list if the request fails. The failure can be ignored, because the snapshot
+     * request that follows will fail too, with a more precise error.
      */
     private static List<Lineage.History> historiesIfKnown(KvClient client) {
         try {
@@ -196,14 +196,13 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * Throws if a restore or failover put the cluster on a new timeline (a "history") during the
-     * backup.
+     * Throws if a restore or failover happened during the backup. Each of these events begins a new
+     * timeline of the cluster's data (a {@code History}).
      *
-     * <p>The backup is from the current timeline if its revision is above the revision at which
-     * that timeline began. The backup is also accepted if the cluster's list of timelines did not
-     * change meanwhile. This second rule is needed because the loss of a consensus group begins a
-     * timeline without raising the revision, so a valid backup can be exactly at the timeline's
-     * starting revision.
+     * <p>A backup is valid if its revision is above the revision at which the current timeline
+     * began. But a valid backup can also be exactly at that revision, because the loss of a
+     * consensus group begins a timeline without raising the revision. So the backup is also
+     * accepted if the list of timelines has not changed.
      *
      * @param before the cluster's list of timelines, read before the backup began
      */

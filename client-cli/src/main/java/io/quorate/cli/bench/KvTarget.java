@@ -40,12 +40,12 @@ public final class KvTarget {
     }
 
     /**
-     * Makes every put to the given keyspace first read its key, to get a causal context (a record
-     * of the values that the put replaces). Without the context, each put would add another sibling
-     * (concurrent value) to the key.
+     * Makes each put to the given keyspace read its key first. The read returns a causal context,
+     * which tells the put which values to replace. Without that context, each put would add one
+     * more concurrent value (sibling) to the key.
      *
-     * @param keyspace an index into this target's list of keyspaces. That keyspace must be one that
-     *     keeps siblings
+     * @param keyspace the keyspace's index in the list given to the constructor. It must be a
+     *     quorum keyspace that keeps siblings
      */
     public void readBeforePuts(int keyspace) {
         withSiblings.set(keyspace);

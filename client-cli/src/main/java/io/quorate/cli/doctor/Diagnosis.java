@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Turns the collected facts into findings, as a pure function.
+ * Turns the facts that the doctor has collected into findings: faults and warnings, with the steps
+ * to fix them. This is a pure function.
  *
  * <p>Each check, such as {@link LostData}, gives its advice as if nothing else were wrong. But some
- * faults must be fixed first, such as a member that does not answer or a group without a leader.
- * During such a fault, a command that changes the cluster is refused, or loses more data than
- * necessary. So the steps that fix the blocking fault replace the steps advised for the other
- * faults.
+ * faults, such as an unreachable member or a group without a leader, must be fixed first. Until
+ * then, the commands that fix other faults would be refused, or would lose more data than
+ * necessary. So while such a fault exists, the findings that it blocks show its steps instead of
+ * their own.
  *
  * @param findings the worst first
  */
@@ -94,9 +95,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * The best remedy for each fault, without duplicates. The advice to start stopped members is
-     * chosen only if a fault has no other remedy. The members might not start, so the operator
-     * needs to know what data the other remedy would lose.
+     * The preferred step for each fault, without duplicates. The step "start the stopped members"
+     * is chosen only if the fault has no other step. Those members might fail to start, so the
+     * operator needs to see the alternative and what data it would lose.
      */
     private List<Step> firstSteps() {
         return findings.stream()
@@ -181,9 +182,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * If the replicas of the cluster's metadata group (group 1) have diverged, replaces the steps
-     * for a lost keyspace with the steps that end the divergence. Recovering a keyspace needs a
-     * write to the metadata group, which accepts no writes while its replicas differ.
+     * Changes the advice for a lost keyspace if the replicas of the metadata group (group 1) have
+     * diverged: the operator must repair that divergence first. Recovering a keyspace needs a write
+     * to the metadata group, which accepts no writes while its replicas differ.
      */
     private static Finding afterDivision(ClusterView cluster, Finding finding) {
         boolean isLost =

@@ -49,9 +49,8 @@ final class Survivors {
     private boolean awaitsStandby;
 
     /**
-     * How many replicas outside the survivors have a more up-to-date log than any survivor.
-     * Counting lost revisions would miss some of them, because not every log entry creates a
-     * revision.
+     * How many replicas on non-surviving nodes have log entries that all survivors lack. This is
+     * counted separately from lost revisions, because not every log entry creates a revision.
      */
     private int staleLogs;
 
@@ -94,8 +93,8 @@ final class Survivors {
     }
 
     /**
-     * The groups that would start empty after disaster recovery with these survivors. Each group
-     * maps to the member from which its keys can be exported beforehand.
+     * The consensus groups that would lose all their keys in disaster recovery with these
+     * survivors, unless the keys are exported first. Each group maps to the member to export from.
      */
     SequencedMap<GroupState, Node> rescuedGroups() {
         return rescuedGroups;
@@ -110,9 +109,9 @@ final class Survivors {
     }
 
     /**
-     * Whether a node that is not among the survivors should keep running during disaster recovery.
-     * True for the nodes of another standby site, so that the recovery command can compare their
-     * logs with the survivors' logs.
+     * Whether the operator should leave a node running during disaster recovery, although the node
+     * is not a survivor. True for the running nodes of a standby site other than the survivors'
+     * site: the recovery command asks those nodes whether they have newer data than the survivors.
      */
     boolean keepsRunning(Node node) {
         String nodeSite = cluster.siteOf(node);
@@ -180,12 +179,12 @@ final class Survivors {
     }
 
     /**
-     * Handles a group of which no survivor has a usable replica: plans to export the group's keys
-     * before disaster recovery. Returns whether an export is possible.
+     * Plans to export a consensus group's keys before disaster recovery, because no survivor has a
+     * usable replica of the group. Returns false if no export is possible.
      *
-     * <p>The keys come from a member that is running but cannot be a survivor, for example because
-     * its write-ahead log has a gap. The export lacks the log entries that this member has not
-     * applied.
+     * <p>The export reads from a member that still runs but is unfit to be a survivor, for example
+     * because its write-ahead log has a gap. Writes that this member has not applied are missing
+     * from the export.
      */
     private boolean rescues(GroupState group) {
         if (dropsUncommitted() || kind != Step.Kind.RECOVER_MEMBERS || group.isFirst())
@@ -220,9 +219,10 @@ final class Survivors {
     }
 
     /**
-     * Whether a group can continue from this replica after disaster recovery. The replica must have
-     * a log. For {@code kvd --sole-survivor}, the replica's RocksDB store must also be able to
-     * open, because that command otherwise leaves the group stopped.
+     * Whether this replica can be the starting point of its consensus group after disaster
+     * recovery. The replica's log must not be empty. If the recovery uses {@code kvd
+     * --sole-survivor}, the replica's RocksDB store must also be able to open, or the group would
+     * stay stopped.
      */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =
@@ -242,9 +242,9 @@ final class Survivors {
     }
 
     /**
-     * Compares {@code source}, the replica from which the group continues, with the replicas
-     * outside the survivors. Returns the largest number of revisions by which such a replica is
-     * ahead. Also updates {@link #staleLogs} and {@link #needsForce}.
+     * Measures how far the replicas on non-surviving nodes are ahead of {@code source}, the replica
+     * from which the group would continue. Returns the largest such lead, in revisions. Also
+     * updates {@link #staleLogs} and {@link #needsForce}.
      */
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;
@@ -263,9 +263,9 @@ final class Survivors {
     private void lose(GroupState group, Loss.Extent extent, long changes) {
         cut.add(group);
         losses.addAll(group.losses(extent, changes));
-        // Group 1 stores the list of keyspaces. If no survivor has its complete log, report a
-        // possible loss in every keyspace: the missing entries, however old, may have created
-        // keyspaces that the survivors do not know.
+        // The metadata group (group 1) stores the list of keyspaces. If no survivor has that
+        // group's complete log, keyspaces may exist that the survivors have never heard of. The
+        // doctor cannot name those, so it reports a possible loss in every keyspace.
         if (group.isFirst() && kept.stream().noneMatch(node -> keepsLogOf(group, node.id())))
             losses.add(Loss.IN_EVERY_KEYSPACE);
     }
@@ -293,9 +293,9 @@ final class Survivors {
     }
 
     /**
-     * Whether a replica is corrupt, but would serve again after a restart with {@code --scrub-rate
-     * 0}, which turns off the background check of all rows. That is the case if the replica's store
-     * can be opened and has not recorded the corruption.
+     * Whether a corrupt replica would serve again if its node were restarted with {@code
+     * --scrub-rate 0}, which turns off the background scan for corruption. True if the replica's
+     * store can still be opened, and has not been permanently marked as corrupt.
      */
     static boolean servesAfterRestart(GroupReplicaFacts replica) {
         return replica.getCorrupt() && !replica.getUnopened() && !replica.getStaysQuarantined();
@@ -343,12 +343,12 @@ final class Survivors {
     }
 
     /**
-     * The keyspaces in which disaster recovery with these survivors may leave a cross-group
-     * transaction partly applied. If two groups took part in the same transaction and either group
-     * loses log entries, the keyspaces of both are listed.
+     * The keyspaces in which disaster recovery with these survivors might leave a transaction only
+     * partly applied. That can happen if the transaction spans two consensus groups and either
+     * group loses log entries. The keyspaces of both groups are then listed.
      *
-     * <p>The doctor cannot tell which groups a replica's unapplied entries involve. It therefore
-     * assumes that such entries include transactions with every other group.
+     * <p>If a survivor has log entries that it has not applied yet, the doctor cannot see what they
+     * contain. It then assumes the worst: that they hold transactions with every other group.
      */
     List<String> torn() {
         Set<Integer> torn = new TreeSet<>();

@@ -17,10 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks in an import's dry run whether all keys fit the keyspace's limits. To count overwritten
- * keys correctly, the check keeps every key's size in memory, which is costly. So a cheap estimate
- * comes first, which counts every imported key as new. The full check runs only if that estimate
- * exceeds a limit.
+ * Checks in an import's dry run whether all keys fit the keyspace's limits. The check keeps every
+ * key's size in memory, so that an overwritten key is not counted twice. Because that is costly,
+ * the check runs only if a cheap overestimate ({@link #isNeeded}) exceeds a limit.
  */
 final class CapacityCheck {
 

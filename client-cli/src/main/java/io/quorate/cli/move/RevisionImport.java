@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Copies etcd's keys, with their revisions, into a keyspace that is closed to clients ("loading")
- * until the copy is finished. The import's progress is stored in the keyspace itself, and each
- * attempt starts by reading that progress. So one kvctl process can finish the import while another
- * process is still copying with {@code --follow}.
+ * Copies etcd's keys, with their revisions, into a keyspace. Until the copy is finished, the
+ * keyspace is "loading", which means closed to clients.
+ *
+ * <p>The import's progress is stored in the keyspace, not in kvctl, and is read again at the start
+ * of each attempt. So while one kvctl process keeps copying changes with {@code --follow}, a second
+ * process can finish the import.
  */
 final class RevisionImport {
 
@@ -40,8 +42,9 @@ final class RevisionImport {
     private static final int CATCH_UPS_MAX = 10;
 
     /**
-     * How long to wait for a watch event while etcd is ahead of the copy. The wait is limited
-     * because etcd's revisions may have a gap, for which no event ever comes.
+     * How long to wait for a watch event while etcd reports a higher revision than the copy has
+     * reached. Without a limit the wait could last forever, because etcd may have skipped
+     * revisions, and sends no events for those.
      */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
@@ -78,8 +81,9 @@ final class RevisionImport {
     private boolean isFinishSent;
 
     /**
-     * Whether the keyspace's keys are known to come from the connected etcd. True once this process
-     * has started the import itself, or has verified the source of an earlier import.
+     * Whether the keys imported so far are known to come from the etcd cluster that this process is
+     * connected to. True once this process has started the import itself, or has checked that an
+     * earlier import used the same etcd.
      */
     private boolean knowsSource;
 
@@ -228,9 +232,9 @@ final class RevisionImport {
             if (!isEqual) {
                 Comparison comparison = load.compare(etcd.keys(last));
                 isEqual = comparison.differences() == 0;
-                // A difference between the copy and etcd is an error only if etcd is still at
-                // revision 'last'. If etcd has moved on, another import process, run with --follow,
-                // may already have applied newer changes to the copy.
+                // The copy was compared with etcd's revision 'last'. A difference is an error only
+                // if that is still etcd's newest revision. Otherwise a second kvctl process,
+                // running with --follow, may just have copied newer changes already.
                 if (!isEqual && etcd.revision() == last)
                     throw new MoveException(
                             Why.CANNOT_RESUME,
@@ -296,19 +300,19 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // // A new, empty keyspace can already report a revision far above etcd's. So treat a
-        // revision above etcd's as 0, and try the import anyway. The cluster refuses the import
-        // only if the keyspace already has MVCC history.
+        // Even a new, empty keyspace can report a revision far above etcd's. That need not prevent
+        // the import, so treat such a revision as 0. If the keyspace really has MVCC history, the
+        // cluster refuses the import.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // // Decide whether an interrupted copy can be continued. That needs etcd's events from the
-        // copy's last revision ('reached') on, so etcd's compacted revision ('oldest') must not be
-        // higher. If the copy has applied any watch events, it may have stopped partway through
-        // 'reached', so etcd must replay that revision too. The two must then not be equal either,
-        // because compaction also drops the delete events of the compacted revision itself.
+        // An interrupted copy can continue only if etcd's compaction (at 'oldest') has kept all
+        // events that the copy still needs. A copy that has applied no watch events yet needs the
+        // events after 'reached'. Any other copy may have stopped partway through 'reached', and
+        // needs that revision's events too. In that case 'oldest' must be below 'reached', because
+        // compaction also drops the delete events of the compacted revision itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(load ->
@@ -386,8 +390,9 @@ final class RevisionImport {
                         || (isMerging && hasEvents(now.get()))
                         || isFinishSent;
         if (isOvertaken) return;
-        // // If the cluster refused one of etcd's keys, restart the copy at most once. A restart
-        // copies etcd's newest revision, so it helps only if the key was deleted in the meantime.
+        // If the cluster refused a key during the initial copy, allow only one restart. A restart
+        // copies from etcd's newest revision, so it helps only if the refused key has been deleted
+        // from etcd since.
         if (isRefused && isMerging && restarts > 1) throw failure;
         mustRestart = true;
         listener.note(words(failure) + "; beginning again at etcd's newest revision");

@@ -111,9 +111,9 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
     }
 
     /**
-     * Picks the member that coordinates the promotion: a live member of the site, preferably the
-     * one that reported the status. If the site has no live member, picks the reporting member
-     * anyway, so that the user gets the server's error.
+     * Picks the member that coordinates the promotion: a live member of the site to promote,
+     * preferably the member that sent {@code status}. If that site has no live member, picks the
+     * sender of {@code status} anyway, so that the server refuses the promotion and explains why.
      */
     private Standby.Member coordinator(Standby.Status status) {
         String asked = status.header().node();

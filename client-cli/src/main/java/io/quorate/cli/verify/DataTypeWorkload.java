@@ -45,10 +45,11 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Makes one random call on a counter or a set. All threads work on the same key. Each increment
-     * of a counter adds a different power of 4, so that the checker can tell from the total which
-     * increments took effect. Only {@link DataTypeCheck#AMOUNTS} such amounts exist, so after that
-     * many calls the threads move to a new key.
+     * Makes one random call on a counter or a set.
+     *
+     * <p>Each increment of a counter adds a different power of 4, so that the checker can tell from
+     * the total which increments took effect. Only {@link DataTypeCheck#AMOUNTS} powers are
+     * available. So all threads share one key for that many calls, and then move on to a new key.
      *
      * @param replicas the read and write quorum size that {@code store} uses
      * @throws io.quorate.client.KvException if the call failed

@@ -60,11 +60,12 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Opens a new client for this member if the current client has failed over to another
-         * member. Otherwise reads meant for this member would keep going to the other member.
+         * Replaces this member's client if the client has failed over to another member. Without a
+         * new client, reads meant for this member would keep going to the other member.
          *
-         * <p>A new client knows only this member's address, so its first response carries this
-         * member's id. A later response with a different id shows a failover.
+         * <p>A failover is detected when a response comes from a different member than the client's
+         * first response did. That first response is always from this member, because a new client
+         * knows no other address.
          *
          * @param asked the client that made the call
          * @param by the id of the member that answered

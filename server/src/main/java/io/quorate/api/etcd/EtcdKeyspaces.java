@@ -50,23 +50,23 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Whether the call is certain to use the default keyspace, so that its user need not be looked
-     * up. A call that names no keyspace goes to its user's home keyspace, if the user has one. So
-     * this method returns true only if the call names no keyspace and no user has a home keyspace.
+     * Whether the call is certain to use the cluster's default keyspace, whoever the caller is.
+     * True if the call names no keyspace, and no user has a personal default ("home") keyspace. The
+     * caller's user then need not be looked up.
      */
     boolean isOfDefault(EtcdCaller caller) {
         return caller.named().isEmpty() && !access.hasHomes();
     }
 
     /**
-     * Resolves the caller's keyspace, and returns this node's {@link EtcdNode} for that keyspace.
+     * Finds the caller's keyspace, and returns the {@link EtcdNode} that serves that keyspace on
+     * this node.
      *
-     * <p>For a stream with the require-leader header, this method also waits for a leader to be
-     * elected, and fails with "no leader" if that takes too long.
-     *
-     * <p>The client of a stream that is forwarded to another member can get "no leader" only from
-     * this wait. If the other member reports "no leader", {@link ResumableStream} replaces that
-     * error with an error that makes the client reopen the stream.
+     * <p>For a stream with etcd's require-leader header, this method also waits for a leader to be
+     * elected, and fails with "no leader" if that takes too long. The wait is done here even if the
+     * stream will be forwarded, because a "no leader" error from another member never reaches the
+     * client: {@link ResumableStream} turns it into an error that makes the client reopen the
+     * stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -83,9 +83,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Selects the caller's keyspace, and retries during a leader election in the consensus group
-     * that stores the users. The caller's permissions cannot be confirmed without that group's
-     * leader. The retries keep such an election from ending the caller's stream.
+     * Selects the caller's keyspace, and retries for a while if the consensus group that stores the
+     * users has no leader. That leader is needed to confirm the caller's permissions. Without the
+     * retries, even a brief election would end the caller's stream.
      */
     private CompletableFuture<SelectedKeyspace> selectDespiteElection(
             EtcdCaller caller, long startNanos) {
@@ -133,9 +133,9 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Authenticates the caller and selects its keyspace. On a port dedicated to one keyspace, a
-     * header that names another keyspace is refused. That check comes after authorization, so that
-     * unauthorized callers cannot use it to guess the name of the port's keyspace.
+     * Authenticates the caller and selects its keyspace. On a port that serves only one keyspace,
+     * refuses a call whose header names a different keyspace. This refusal comes only after
+     * authorization, or anyone could find the name of the port's keyspace by trying names.
      */
     private CompletableFuture<SelectedKeyspace> select(EtcdCaller caller) {
         Optional<String> wanted = caller.portKeyspace().or(caller::named);

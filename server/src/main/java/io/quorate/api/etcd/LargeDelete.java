@@ -66,9 +66,9 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // The last key read becomes the exclusive end of the next delete, so at least two keys must
-        // be read for that delete to remove anything. A page can hold as little as one key, so keep
-        // reading pages until there are two keys.
+        // Keep reading pages until they hold at least two keys; a page can hold just one. The next
+        // delete stops before the last key that was read, so with only one key it would remove
+        // nothing.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)
@@ -81,8 +81,9 @@ final class LargeDelete {
     }
 
     /**
-     * The exclusive end of the next sub-range to delete. If all remaining keys fit in one delete,
-     * returns the end of the whole range. Otherwise returns the last key in {@code pages}.
+     * The exclusive end of the next part of the range to delete: the last key that was just read
+     * into {@code pages}. If the keys read are all that remain, and fit in one delete, returns the
+     * end of the whole range instead.
      */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();

@@ -105,9 +105,9 @@ final class SplitCall<A> {
     }
 
     /**
-     * Sends a request to one group, and passes each response to {@code each}. The group's responses
-     * are read only as fast as the client reads its own. When the call to the group ends, the
-     * client's call ends too.
+     * Sends a request to one consensus group, and passes its responses to the callback {@code
+     * each}. Takes responses from the group only while the client is ready for more, so a slow
+     * client slows the group's stream. When the call to the group ends, the client's call ends too.
      */
     <Q> void relay(GroupId group, MethodDescriptor<Q, A> method, Q request, Consumer<A> each) {
         start(
@@ -143,7 +143,8 @@ final class SplitCall<A> {
 
     /**
      * Makes a unary call to each group in parallel, and passes the responses to {@code then} in
-     * group order. Throws a gRPC error if the node has too many such requests outstanding.
+     * group order. Throws a gRPC error if these calls would exceed the node's limit on concurrent
+     * calls to partitions.
      */
     <Q, R> void askAll(
             List<GroupId> groups,

@@ -34,9 +34,9 @@ import java.util.function.Consumer;
 public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
 
     /**
-     * The most bytes of a receipt (the report of which replicas took part) that is attached to an
-     * error. A larger receipt is left out, because errors travel in gRPC headers, which hold only 8
-     * KiB.
+     * The size limit for attaching a receipt to an error. A receipt tells the client which replicas
+     * took part in a request. A larger receipt is left out, because errors travel in gRPC headers,
+     * which hold only 8 KiB.
      */
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
 
@@ -77,9 +77,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * A response header with only the epoch and the ids of the cluster, the node and the keyspace's
-     * replica group. The epoch rises at each restore or disaster failover. A quorum keyspace is
-     * leaderless, so it has no term or revision to report.
+     * The basic response header of a quorum keyspace. It holds the ids of the cluster, the node and
+     * the keyspace's replica group, and the epoch, a number that rises at each restore or failover.
+     * It has no term or revision, because a quorum keyspace is leaderless.
      */
     ResponseHeader.Builder header() {
         return headers.ofEpoch(ring.epoch());
@@ -90,9 +90,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for a delete. The header includes a receipt, which reports the replicas
-     * that took part. For a counter or set, the receipt's {@code values} field is 1 if part of the
-     * counter or set survived the delete, and 0 otherwise.
+     * The response header for a delete, with a receipt that lists the replicas that took part. If
+     * the key held a counter or a set, the receipt's {@code values} field tells whether any of its
+     * content remains after the delete: 1 if so, and 0 if not.
      */
     ResponseHeader ofDelete(RingRequestOptions options, RingReply.Done done) {
         var receipt = receipt(done.receipt()).toBuilder();
@@ -117,9 +117,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for the first step of a two-step delete. In that step the client only
-     * reads the key's causal context. In the second step it sends the delete with that context.
-     * This header reports no write, which tells the client that the second step is still needed.
+     * The response header for the first call of a delete that takes two calls. The first call only
+     * fetches the key's causal context, which identifies the values to delete. The header reports
+     * no write, so the client knows that it must send the delete again with that context.
      */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =

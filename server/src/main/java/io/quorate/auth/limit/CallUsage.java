@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Tracks what one call counts toward its user's limits. Requests arrive on the event loop and
- * responses on any thread, so this object is guarded by the lock of the user's {@code UserUsage}.
+ * Tracks one call's share of its user's limits, such as on memory and open watches. Requests arrive
+ * on the event loop but responses are sent from any thread, so all state is guarded by the lock of
+ * the user's {@code UserUsage}.
  */
 public final class CallUsage {
 

@@ -35,16 +35,17 @@ final class CsvDump {
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms");
 
     /**
-     * Matches unsupported column names that suggest an expiry. A table with such a column is
-     * refused, because ignoring the column would silently drop the keys' TTLs.
+     * Matches column names that suggest an expiry, such as "ttl" or "expires". Only the column
+     * {@code ttl_ms} is supported. A table with any other such column is refused, because ignoring
+     * the column would silently drop the keys' TTLs.
      */
     private static final Pattern EXPIRY =
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
     /**
-     * Matches a cell that contains a line break and then a tab, and so seems to have swallowed the
-     * following rows. That happens if a value in unquoted tab-separated text begins with a quote,
-     * which the parser takes as opening a quoted cell.
+     * Matches a cell of a tab-separated file that seems to have swallowed the following rows,
+     * because it contains a line break and later a tab. This happens if a value merely begins with
+     * a quote character: the parser takes everything up to the next quote as one cell.
      */
     private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");
 
