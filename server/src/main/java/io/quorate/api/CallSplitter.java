@@ -15,9 +15,9 @@ import java.util.Optional;
 public interface CallSplitter {
 
     /**
-     * Plans how to split a call that has a single request among the partitions that it needs.
-     * Returns empty if {@code group} can serve the call alone. Throws a gRPC error if the call
-     * spans partitions but cannot be split.
+     * Plans how to split a call into one part for each partition that the call touches. Only for
+     * calls with a single request message. Returns empty if {@code group} can serve the call alone.
+     * Throws a gRPC error if the call spans partitions but cannot be split.
      *
      * @param router routes each part of the split call to its partition
      */

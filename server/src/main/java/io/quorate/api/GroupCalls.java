@@ -9,14 +9,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * This node's gRPC services for one consensus group, or for one ring (the replicas of a leaderless
- * quorum keyspace). Runs on the event loop.
+ * This node's gRPC services for one consensus group, or for one quorum (leaderless) keyspace. Runs
+ * on the event loop.
  *
- * @param services the group's services. The node refuses calls to any other method
+ * @param services the services. The node refuses calls to any method that is not among them
  * @param otherLeader the group's leader, if it is known and is not this node. Always empty for a
- *     ring
+ *     quorum keyspace
  * @param serves whether this node's replica accepts calls. Matters only for a group that has
- *     replicas on only some members
+ *     replicas on selected members, rather than on all
  * @param onStop runs when the group or node stops. It ends each open stream once the stream's
  *     pending responses are sent
  */

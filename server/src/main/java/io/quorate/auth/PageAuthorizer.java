@@ -38,9 +38,9 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user. Uses the access policy of the Status RPC, so that the web console
-     * opens even on a node that has had no leader for a long time. Under most other policies, such
-     * a node refuses every call, because its copy of the permissions may be outdated.
+     * Requires a signed-in user, by the same rule as the Status RPC. That rule lets the web console
+     * open even on a node that has had no leader for a long time. Such a node refuses most other
+     * calls, because its copy of the permissions could be outdated.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);
@@ -78,9 +78,10 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
         }
 
         /**
-         * Authorizes the request. Before refusing, this node fetches the latest users and rights
-         * from the leader, and checks again. If that fetch fails, the node uses its possibly stale
-         * copy. That may refuse a valid request, but the user can just reload the page.
+         * Authorizes the request. If the first check fails, this node fetches the latest users and
+         * permissions from the leader, and checks again. If the fetch fails, the second check uses
+         * the old permissions and could refuse a valid request. That is acceptable, because the
+         * user can reload the page.
          */
         private void authorize(Credential credential) {
             authorizer.setCredential(credential);

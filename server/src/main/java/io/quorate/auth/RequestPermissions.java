@@ -35,10 +35,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks that a user has the permissions that a request requires, using the keyspace names in the
- * request. This check comes before the request is validated, so that a validation error cannot
- * reveal a keyspace that is hidden from the user. {@link RequiredPermissions} applies the same
- * rules to the state machine's commands.
+ * Checks that a user has the permissions that a gRPC request requires. The check runs before the
+ * request is validated. Otherwise a validation error could reveal the existence of a keyspace that
+ * the user is not allowed to see. So it works on the raw request, in which keyspaces are given by
+ * name. {@link RequiredPermissions} applies the same rules later, to the state machine's commands.
  *
  * @param group the consensus group or quorum keyspace that the call is for
  */
@@ -128,9 +128,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
      * Whether the user may call {@code SkipRevisions}, which raises a consensus group's revision.
      * That requires write permission on at least one key.
      *
-     * <p>Raising the revision of group 1 also affects the cluster's default keyspace, which lives
-     * in that group. So in group 1, a user who has a home keyspace (a per-user default) must also
-     * be allowed to see the cluster's default keyspace.
+     * <p>A tenant must not do this in group 1, the group that stores the default keyspace, because
+     * that keyspace's revision would rise too. A tenant here is a user who has a keyspace of their
+     * own (a "home"), and no access to the default keyspace.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -146,9 +146,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read is part of backing up a leaderless (quorum) keyspace, and the user has the
-     * backup permission. A backup uses such reads to find a replica that has all writes. They need
-     * no read permission, because a backup reveals all keys anyway.
+     * Whether this read is made for a backup of a quorum (leaderless) keyspace, by a user who has
+     * the backup permission. The backup reads keys to find a replica that has all writes. Such a
+     * read needs no read permission, because the backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
@@ -169,10 +169,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether a request must go on to the state machine even if the user lacks a permission. This
-     * holds for exactly-once writes. Such a write could be a retry of a write that was applied
-     * before the user lost the permission. Denying the retry here would wrongly tell the client
-     * that the write had no effect.
+     * Whether the request is an exactly-once write whose permission check is left to the state
+     * machine. The write could be a retry, whose first attempt was applied before the user lost the
+     * permission. Only the state machine can tell. Denying such a retry here would wrongly tell the
+     * client that the write had no effect.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

@@ -63,8 +63,9 @@ public final class PrivateFiles {
     }
 
     /**
-     * Writes a temporary file, and renames it to {@code file}, which must not exist. So {@code
-     * file} is complete and durable, or absent. The temporary file is gone in either case.
+     * Creates {@code file} atomically and durably, by writing {@code temp} and then renaming it.
+     * {@code file} must not exist yet. After a failure, neither a partial {@code file} nor
+     * {@code temp} is left behind.
      */
     public static void saveAs(Path file, Path temp, Content content) throws IOException {
         try {

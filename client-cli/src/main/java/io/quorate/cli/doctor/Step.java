@@ -4,10 +4,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * One remedy for a finding. The doctor keeps no state between runs, so a step lists every action up
- * to the point at which it is safe to run the doctor again.
+ * One remedy for a problem that {@code kvctl doctor} has found. The doctor remembers nothing
+ * between runs, and might not recognize a half-finished remedy. So a step lists all the actions
+ * that the operator must take before running the doctor again.
  *
- * @param torn the keyspaces in which the step may leave cross-group transactions partly applied
+ * @param torn the keyspaces in which the step could leave a transaction partly applied: kept in one
+ *     consensus group, and lost in another
  */
 record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, List<Action> actions) {
 
@@ -17,8 +19,9 @@ record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, Lis
         START_MEMBERS,
         STOP_MEMBER,
         /**
-         * Runs the doctor again with {@code --gone}. This step loses nothing itself: its {@code
-         * losses} are those of the steps that the doctor would advise next.
+         * Runs the doctor again with {@code --gone}, which declares that some members will never
+         * return. That command loses no data. The step's {@code losses} are a preview of what the
+         * remedies that the doctor then advises would lose.
          */
         DECLARE_GONE,
         FREE_SPACE,

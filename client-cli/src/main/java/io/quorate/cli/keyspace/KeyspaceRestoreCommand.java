@@ -190,8 +190,9 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
-        // A user owns at most one keyspace, the user's "home". Refuse the restore if the --owner
-        // user already has a different home, unless the file is a saved copy of that home.
+        // A user can own only one keyspace, called the user's "home". So refuse the restore if the
+        // user given by --owner already owns another keyspace. The exception is that the file being
+        // restored is a backup of that other keyspace.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -248,8 +249,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
     }
 
     /**
-     * Sets the keyspace's owner before the saved keys and leases are stored. This creates the user
-     * if needed: the user must exist before the leases that it owns are restored.
+     * Sets the keyspace's owner, and creates that user if needed. This happens before the keys and
+     * leases are restored, because a lease can be restored only if the user who owns it exists.
      */
     private void addOwner(KvClient client, String name) {
         try {

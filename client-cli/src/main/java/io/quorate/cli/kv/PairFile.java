@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * The input of 'put --file': on each line a key, a tab and a value, with {@link Escapes}.
+ * The input file of {@code kvctl put --file}. Each line has a key, a tab and a value. Special
+ * characters are escaped as described in {@link Escapes}.
  *
  * @param text the file's content, with one character for each byte (ISO 8859-1)
  */
@@ -28,8 +29,10 @@ record PairFile(String text) {
     private static final int BYTES_MAX = 64 << 20;
 
     /**
-     * Reads and checks all pairs. Throws {@code IllegalArgumentException}, with the input's {@code
-     * name}, if a line is invalid or the input is too large.
+     * Reads and checks all key-value pairs. Throws {@code IllegalArgumentException} if a line is
+     * invalid or the input is too large.
+     *
+     * @param name what error messages call the input
      */
     static PairFile read(String name, InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);

@@ -241,9 +241,10 @@ public final class WatchCommand extends Subcommand {
     }
 
     /**
-     * Prints a marker line. With {@code --coalesce}, a watch lists the current keys in place of
-     * changes that were compacted away. The marker {@code reset} precedes that listing, and {@code
-     * live} follows it, when individual changes resume.
+     * Prints a {@code reset} or {@code live} line. These lines appear with {@code --coalesce}, when
+     * changes that the watch has not seen were already compacted. The watch then prints
+     * {@code reset}, lists the current keys, prints {@code live}, and continues with individual
+     * changes.
      */
     private void printMark(String type, long revision, String node) throws IOException {
         print(

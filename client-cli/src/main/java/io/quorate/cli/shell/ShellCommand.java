@@ -109,11 +109,12 @@ public final class ShellCommand extends KvctlCommand {
     }
 
     /**
-     * Reports an interrupted script, and returns its exit code. Exit code 130 tells the user that
-     * nothing was changed, so it is returned only if no line of the script had finished.
+     * Reports that a script was interrupted, and returns the exit code for kvctl. The usual code
+     * for Ctrl-C, 130, promises that nothing was changed. So it is returned only if no line of the
+     * script had finished.
      *
-     * @param lines how many lines were begun
-     * @param code the exit code of the last command
+     * @param lines how many lines of the script were begun
+     * @param code the exit code of the last line that was begun
      */
     private int interrupted(int lines, int code) {
         String skipped = lines == 0 ? "no line" : "no line after line " + lines;

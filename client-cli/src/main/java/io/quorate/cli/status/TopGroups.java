@@ -23,8 +23,10 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
     private static final int ROWS_MAX = 12;
 
     /**
-     * The table for the next screen refresh. {@code later} has the groups' new statuses. The rates
-     * are computed over {@code seconds}, the time since the previous refresh.
+     * The table for the next screen refresh.
+     *
+     * @param later the new status of each consensus group
+     * @param seconds the time since the previous refresh, used to compute the rates
      */
     TopGroups next(List<GroupView> later, double seconds) {
         return new TopGroups(later, TopView.rates(applied(groups), applied(later), seconds));

@@ -123,8 +123,8 @@ public final class AdminServices {
     }
 
     /**
-     * The members with their client addresses. If {@code keyspace} is given, returns instead the
-     * address of each member's dedicated etcd port for that keyspace.
+     * The members, each with the address at which clients reach it. If {@code keyspace} is given,
+     * the address is that of the member's etcd port that serves only this keyspace.
      */
     public List<io.quorate.v1.Member> clientAddresses(Optional<String> keyspace) {
         return status.clientAddresses(keyspace);

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
 
     /**
-     * The replica set of a quorum (leaderless) keyspace; empty for other keyspaces. Only the
-     * cluster's metadata group (group 1) stores where keyspaces live, so the result is always empty
-     * in any other group.
+     * The replicas and quorum settings of a quorum (leaderless) keyspace; empty for other kinds of
+     * keyspace. Also empty unless this catalog belongs to the metadata group (group 1), the only
+     * consensus group that stores the keyspaces' locations.
      */
     Optional<Ring> ringOf(int keyspace) {
         return group.state().directory().locations().stream()
@@ -35,8 +35,8 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The quorum (leaderless) keyspace with this name. Only the cluster's metadata group (group 1)
-     * alters and deletes quorum keyspaces, so the result is always empty in any other group.
+     * The quorum (leaderless) keyspace with this name. Empty unless this catalog belongs to the
+     * metadata group (group 1), the only consensus group that alters and deletes such keyspaces.
      */
     Optional<Keyspace> quorumKeyspace(String name) {
         return localGroups
@@ -47,15 +47,15 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The keyspace with this name, if group 1 (the metadata group) must carry out its deletion.
-     * Normally a keyspace's own consensus group deletes the keyspace. Group 1 does so in three
-     * cases:
+     * The keyspace with this name, if deleting it is the job of the metadata group (group 1).
+     * Normally a keyspace is deleted by its own consensus group. The metadata group deletes these
+     * kinds instead:
      *
      * <ul>
      *   <li>A quorum (leaderless) keyspace, which has no consensus group.
      *   <li>A partitioned keyspace, which has several groups.
-     *   <li>A keyspace whose group lives on only some members, and has lost its majority because
-     *       members were removed.
+     *   <li>A keyspace whose group has replicas on only selected members, and has lost its majority
+     *       because too many of those members were removed from the cluster.
      * </ul>
      */
     Optional<Keyspace> deletedByDirectory(String name) {
@@ -74,8 +74,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * The location of a partitioned keyspace's first partition. Only the cluster's metadata group
-     * (group 1) stores where keyspaces live, so the result is always empty in any other group.
+     * The location of a partitioned keyspace's first partition. Empty unless this catalog belongs
+     * to the metadata group (group 1), the only consensus group that stores the keyspaces'
+     * locations.
      */
     Optional<KeyspaceLocation> partitioned(String name) {
         return group.state()
@@ -129,9 +130,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes the cluster's keyspaces whose ids pass {@code isWanted}. The names come from the
-     * cluster's metadata group (group 1). A keyspace's details come from this node's replica of the
-     * keyspace's group, or else from the last report that the group's leader sent.
+     * Describes each keyspace of the cluster whose id passes {@code isWanted}. The list of
+     * keyspaces comes from the metadata group (group 1). A keyspace's size and limits come from
+     * this node's replica of the keyspace. If this node has no usable replica, they come from the
+     * last report by the leader of the keyspace's consensus group.
      */
     List<io.quorate.v1.Keyspace> keyspaces(IntPredicate isWanted) {
         Map<GroupId, ServedGroup> held =
@@ -178,9 +180,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
         Optional<NodeReports.Leader> leader =
                 placed.flatMap(set -> localGroups.placement().reports().lastLeader(id, set));
         if (leader.isEmpty()) return Optional.of(withUnknownSize(location, location.keyspace()));
-        // If the leader has stopped reporting, its last report may be arbitrarily stale, so mark
-        // the size as unknown. Still send the old numbers: without them, a client before 0.5.0
-        // would show an empty keyspace.
+        // If the group's leader has stopped sending reports, its last report could be very old, so
+        // mark the keyspace's size as unknown. Still include the last reported size, because
+        // clients older than version 0.5.0 would otherwise show the keyspace as empty.
         boolean isSilent = !localGroups.placement().reports().isUp(leader.get().node());
         return leader.get()
                 .report()
@@ -202,9 +204,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes a keyspace whose consensus group has replicas on only some members, and has lost
-     * its majority. That group cannot delete the keyspace, so the cluster's metadata group (group
-     * 1) does. This method is called just before that deletion.
+     * Describes a keyspace that is about to be deleted, for the response to the deletion. Used when
+     * the keyspace's own consensus group has lost its majority and cannot report the size, which is
+     * therefore marked as unknown. Empty unless that group has replicas on only selected members.
      */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()

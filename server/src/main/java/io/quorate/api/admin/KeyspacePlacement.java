@@ -54,10 +54,12 @@ record KeyspacePlacement(
     }
 
     /**
-     * Makes a new consensus group's revisions start above {@code floor}, and above the revisions of
-     * deleted keyspaces with the same name. This needs a recent cluster version. In an older
-     * cluster, returns {@code route} unchanged if {@code floor} is 0, and otherwise throws a gRPC
-     * error.
+     * Sets the first revision of a new consensus group. Its revisions will start above
+     * {@code floor}, and above those of any deleted keyspace with the same name.
+     *
+     * <p>Cluster versions before {@link ClusterVersion#WITH_REVISION_MARKS} lack this feature.
+     * There, {@code route} is returned unchanged if {@code floor} is 0 (none requested), and any
+     * other floor throws a gRPC error.
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
@@ -124,13 +126,16 @@ record KeyspacePlacement(
     }
 
     /**
-     * The members that may hold a replica of a quorum (leaderless) keyspace. All voters qualify. If
-     * the cluster places replicas on selected members, two more rules apply:
+     * The members that can hold a replica of a quorum (leaderless) keyspace. Normally these are the
+     * cluster's voting members. If the cluster uses placement, which puts each keyspace's replicas
+     * on selected members, the set changes in two ways:
      *
      * <ul>
-     *   <li>A learner in the primary site also qualifies if it holds a replica or has room for one.
-     *   <li>Draining members are left out, and so are members that are down and hold no replica
-     *       yet. This rule is skipped if it would leave fewer members than the cluster has voters.
+     *   <li>Learners (non-voting members) of the primary site are added, if they already hold a
+     *       replica of this keyspace or have room for one.
+     *   <li>Members that are being drained are removed, and so are members that are down and hold
+     *       no replica of this keyspace. But nobody is removed if fewer members would remain than
+     *       the cluster has voters.
      * </ul>
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {

@@ -19,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The caller of an etcd API call, and the port at which the call arrived.
  *
- * @param connection the addresses and the certificate of the client, or of the forwarding member
- * @param forwardedBy for a forwarded call, the header in which the forwarding member names the
- *     client's user
- * @param portKeyspace the keyspace to which the receiving port is dedicated, if any
+ * @param connection the addresses and the certificate of the client, or of the member that
+ *     forwarded the call
+ * @param forwardedBy the client's user, as stated in a header by the member that forwarded the
+ *     call. Empty if the client called directly
+ * @param portKeyspace present if the call arrived at a port that serves only this keyspace
  * @param named the keyspace named in the call's header, or else {@code portKeyspace}
  */
 record EtcdCaller(

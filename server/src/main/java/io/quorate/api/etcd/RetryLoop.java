@@ -74,8 +74,9 @@ final class RetryLoop<T> {
             return;
         }
         long millis = Math.max(PAUSE_MILLIS, GrpcErrors.detailOf(failure).getRetryAfterMs());
-        // Run the next attempt in thenCompose, not directly in the timer task. Then even an
-        // unexpected exception from the attempt completes the result, instead of being lost.
+        // Run the next attempt through thenCompose, so that an unexpected exception from the
+        // attempt fails the loop's result. Thrown directly in the timer task, the exception would
+        // be lost.
         var paused = new CompletableFuture<Void>();
         var _ = paused.thenCompose(_ -> attempt.get()).whenComplete(this::ended);
         var _ = loop.schedule(() -> paused.complete(null), millis, TimeUnit.MILLISECONDS);

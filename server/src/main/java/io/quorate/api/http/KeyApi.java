@@ -193,9 +193,10 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
         }
 
         /**
-         * The consensus group to which a range read or watch is sent. To resume a read or watch, a
-         * client passes the group from its last response. If the keyspace was deleted and recreated
-         * meanwhile, it has a different group, so the request fails instead of reading the new
+         * The consensus group to which a range read or watch is sent: the {@code group} query
+         * parameter, or by default the keyspace's current group. A client that resumes a read or
+         * watch passes the group from its last response. If the keyspace has since been deleted and
+         * recreated in another group, the request then fails, instead of continuing in the new
          * keyspace.
          */
         private String group() {

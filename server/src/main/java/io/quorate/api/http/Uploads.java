@@ -3,9 +3,9 @@ package io.quorate.api.http;
 import io.quorate.call.memory.RequestBudget;
 
 /**
- * Counts the bytes of HTTP request bodies that are still arriving, on all connections. These bodies
- * may use only half of the memory budget for requests, because their senders are not authenticated
- * until a body is complete. Used on the event loop.
+ * Counts the bytes of HTTP request bodies that are still arriving, on all connections. A sender is
+ * authenticated only once its body is complete, so anyone can send such bytes. They are therefore
+ * limited to half of the node's memory for requests. Used on the event loop.
  */
 final class Uploads {
 

@@ -8,11 +8,11 @@ import io.quorate.v1.PipelineResult;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Sends the results for one batch of a pipeline (the streaming RPC that carries batches of
- * operations), and reports the operations to the metrics.
+ * Sends the results for one batch of operations in the streaming Pipeline RPC, and records the
+ * operations in the metrics.
  *
- * <p>Only two latencies are reported per batch, so that the clock is read only once. They are the
- * latencies of the batch's first read and first write, which have waited longest.
+ * <p>To avoid reading the clock for every operation, only two latencies are recorded per batch:
+ * those of the first read and of the first write, which have waited longest.
  */
 public final class PipelineResponder {
 

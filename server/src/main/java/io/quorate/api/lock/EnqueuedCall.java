@@ -10,9 +10,9 @@ import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
 /**
- * Reports the failure of a lock call that has already added its client to the lock's queue. The
- * client stays in the queue and may still get the lock. So the error must not say "not done", which
- * means that the call had no effect.
+ * Adjusts the error of a lock call that fails after it has put its client in the lock's queue. The
+ * client stays queued and can still get the lock. So the error reports the outcome as "unknown",
+ * and not as "not done", which would promise that the call had no effect.
  */
 final class EnqueuedCall {
 

@@ -36,9 +36,9 @@ final class LockCommands {
     private LockCommands() {}
 
     /**
-     * The command that queues a lease's holder for a lock, or finds the holder's entry if it is
-     * already in the queue. If {@code value} is absent, a new entry gets an empty value, and an
-     * existing entry keeps its value.
+     * The command that adds an entry for {@code lease} to a lock's queue, or finds the entry if
+     * that lease is already queued. If {@code value} is absent, a new entry gets an empty value,
+     * and an existing entry keeps its value.
      */
     static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value, Existing existing) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
@@ -56,9 +56,9 @@ final class LockCommands {
     }
 
     /**
-     * The entry in the lock's queue that {@link #enqueue} added or found. An entry is a key that is
-     * attached to the lease whose id is in the key's name. Empty if the key exists but is not
-     * attached to that lease.
+     * The queue entry that an {@link #enqueue} command added or found. An entry is a key whose name
+     * contains a lease id, and which is attached to that lease. Returns empty if the command found
+     * a key of the right name that is not attached to the lease.
      */
     static Optional<Version> enqueued(Outcome outcome) {
         if (txn(outcome).results().getLast() instanceof Outcome.Read read) {
@@ -82,9 +82,10 @@ final class LockCommands {
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
-        // A key without a lease id in its name is not a queue entry, and must not be deleted. For
-        // such a key, make the transaction fail with two compares that cannot both hold: the key's
-        // create revision must equal both 0 and the fencing token's revision, which is never 0.
+        // Delete the key only if it is a queue entry: a key attached to the lease whose id is in
+        // its name. If the name has no lease id, the transaction must fail. So compare the key's
+        // create revision with 0, which contradicts the compare below with the fencing token's
+        // revision (always at least 1).
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
         if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
@@ -111,19 +112,19 @@ final class LockCommands {
         long lease = LockQueue.lease(place.key()).orElse(0);
         if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // Check that the key is a real queue entry: one that is attached to the lease whose id is
-        // in the key's name. An ordinary key can have a name of the same form, and the permission
-        // to lock must not let a user change an ordinary key.
+        // A user who has only the permission to lock must not be able to overwrite an ordinary key
+        // whose name looks like that of a queue entry. So require what marks a real entry: the key
+        // is attached to the lease whose id is in its name.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
     }
 
     /**
-     * Turns a failed proclaim (a change of an election leader's value) into a "stale fencing token"
-     * error, and returns any other outcome unchanged. The proclaim's transaction fails if the
-     * leader's key is no longer attached to its lease. Such a key has left the election, so the
-     * client gets the same error as if the key had been deleted.
+     * Checks the outcome of a proclaim, the command that changes an election leader's value. Its
+     * transaction fails if the leader's key is no longer attached to the leader's lease, which
+     * means that the leader has left the election. This method turns that failure into a "stale
+     * fencing token" error, as for a deleted key. Any other outcome is returned unchanged.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

@@ -19,9 +19,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A k-way merge of the partitions' keys, in ascending order. It buffers a few keys from each
- * partition, and refills a buffer only when that partition is next in key order. So memory use does
- * not grow with the range, and the request's limit bounds the work. Runs on the event loop.
+ * Serves a range read over several partitions, by merging their keys in ascending order (a k-way
+ * merge). A few keys of each partition are buffered. An empty buffer is refilled only when the
+ * merge needs that partition's next key. So memory use does not grow with the size of the range,
+ * and a request with a small key limit reads few keys. Runs on the event loop.
  */
 final class KeyOrderMerge {
 
@@ -165,8 +166,9 @@ final class KeyOrderMerge {
     }
 
     /**
-     * Whether this key repeats the folder (common prefix) just added to the response. In a range
-     * with a delimiter, several partitions may return the same folder.
+     * Whether this key duplicates the entry that was just added to the response. That can happen
+     * only in a range read with a delimiter, which returns a common prefix such as "a/" in place of
+     * the keys under it. Several partitions can return the same prefix.
      */
     private boolean isListed(ByteString key) {
         return key.equals(lastKey) && !parts.whole.getDelimiter().isEmpty();

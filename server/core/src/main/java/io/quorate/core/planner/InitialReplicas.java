@@ -18,10 +18,10 @@ public record InitialReplicas(
         List<NodeId> voters, List<NodeId> learners, Optional<String> whyTooFew) {
 
     /**
-     * Chooses the nodes for a new group.
+     * Chooses the nodes for a new consensus group.
      *
-     * @param reserved the nodes of replicas that are already planned, but not yet recorded in the
-     *     cluster's list of groups. A node appears once for each such replica
+     * @param reserved the nodes chosen for other new groups that {@code cluster} does not list yet,
+     *     so that their replicas count as load. A node appears once for each such replica
      */
     public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
         List<NodeId> voters = new ArrayList<>();

@@ -15,13 +15,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Plans the moves of replicas. The placement goals are prioritized in the order of {@link Reason}.
- * Each move improves one goal without harming a goal of higher priority, so the planner converges.
- * No move lowers the number of a group's zones or hosts, unless the group has too many replicas.
- * Each site is planned separately, the primary site first.
+ * Plans which replicas to move between nodes. This class finds the moves that are required, for
+ * consensus groups and for quorum (leaderless) keyspaces. {@link ReplicaBalancer} then adds
+ * optional moves that only improve the placement. Each site (data center) is planned separately,
+ * the primary site first.
  *
- * <p>This class finds the moves that consensus groups and rings (leaderless keyspaces) must make.
- * {@link ReplicaBalancer} then adds those that only improve the placement.
+ * <p>{@link Reason} lists the goals of placement, in order of priority. Each move improves one goal
+ * without harming a more important goal, so the moves eventually end. No move leaves a group spread
+ * over fewer zones or hosts than before, except the removal of a surplus replica.
  */
 public final class MovePlanner {
 
@@ -94,8 +95,9 @@ public final class MovePlanner {
 
     /**
      * Chooses which node loses its replica, in a group that has too many replicas. Learners are
-     * removed first. In a tie, the leader is kept. So if the replicas' data has diverged, the
-     * operator can choose which data survives, by making a replica with that data the leader.
+     * removed first. Among otherwise equal candidates, the leader is kept. That matters if the
+     * replicas' data has diverged: the operator chooses which data survives by moving the
+     * leadership to a replica that has that data.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

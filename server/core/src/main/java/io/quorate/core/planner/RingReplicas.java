@@ -14,25 +14,29 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rules for moving the replicas of one ring (a leaderless, Dynamo-style keyspace). The planner
- * moves these replicas only for a repair, a drain or a switchover to another site.
+ * The rules for moving the replicas of one quorum (leaderless, Dynamo-style) keyspace. The code
+ * calls these replicas the keyspace's "ring". The planner moves a replica only to replace a dead
+ * one, to drain a node, or to follow a switchover to another site (data center).
  *
- * <p>The planner never moves them to balance load, because a move has two costs. First, a ring can
- * have only {@link Dot#SEATS_MAX} replicas in its whole lifetime, since each new replica gets a
- * number that is never reused. Second, during a move, a request that sets its own read or write
- * quorum size (R or W) can miss a write.
+ * <p>The planner never moves these replicas just to balance load, because each move has two costs:
+ *
+ * <ul>
+ *   <li>The new replica uses up a replica number. Numbers are never reused, and a keyspace has only
+ *       {@link Dot#SEATS_MAX} of them.
+ *   <li>While the move runs, a read can miss a write if a request overrides the keyspace's read or
+ *       write quorum size (R or W).
+ * </ul>
  */
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
     /**
-     * Plans the work that must precede the next move of this keyspace's replicas: adding missing
-     * replicas, or cancelling a move that cannot finish. Returns true if a new move can begin,
-     * because there is no such work and no change is running.
+     * Returns whether a new move of this keyspace's replicas can begin. It cannot while replicas
+     * are missing, or while an earlier change is still running. In those cases this method plans
+     * the next step instead: it adds the missing replicas, or cancels a move that cannot finish.
      */
     boolean finishOpenWork() {
-        // A leaderless keyspace that was just restored from a backup has no replicas yet. The
-        // planner has nothing to do then, because the first replicas are always placed on the
-        // voters of the metadata group (group 1).
+        // A quorum keyspace that was just restored from a backup has no replicas yet. Its first
+        // replicas are not chosen by the planner: they always go to the cluster's voting members.
         if (ring.holders().isEmpty()) return false;
         var left = new TreeSet<>(ring.replicas());
         left.addAll(ring.goal().replicas());
@@ -62,9 +66,11 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Plans to add the keyspace's missing replicas. {@code left} lists the nodes that still have a
-     * replica. This change removes no replica, so it need not wait for other moves or for nodes
-     * that are down. The change goes ahead even if the operator has paused replica moves.
+     * Plans to add the keyspace's missing replicas. Adding takes no replica away, so it does not
+     * wait for other moves or for nodes that are down. It goes ahead even if the operator has
+     * paused replica moves.
+     *
+     * @param left the nodes that still have a replica
      */
     private void fill(SortedSet<NodeId> left) {
         NodeLoads loads = plan.loads;
@@ -85,12 +91,14 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Whether to cancel the ring's running move. All of these must hold:
+     * Whether to cancel the move of this keyspace's replicas that is in progress, because its
+     * destination has become unusable. All of these must hold:
      *
      * <ul>
-     *   <li>The move takes a replica off a node that is draining or in another site.
-     *   <li>A destination node has been down too long, is draining, or has a full disk.
-     *   <li>All old replicas still exist, and the operator has not paused replica moves.
+     *   <li>The source node is being drained, or is outside the primary site.
+     *   <li>A destination node has been down too long, is being drained, or has a full disk.
+     *   <li>All replicas from before the move still exist.
+     *   <li>The operator has not paused replica moves.
      * </ul>
      */
     private boolean mustCancel() {
@@ -107,9 +115,10 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * A message that names a node in {@code holders} that is down; empty if none is down. Such a
-     * node blocks all moves of this keyspace's replicas, because a move needs every replica. Giving
-     * up that node's replica could lose writes, so that decision is left to the operator.
+     * Why no replica of this keyspace can move: a message that names a node in {@code holders} that
+     * is down. Empty if all are up. A move needs every replica to take part. The planner does not
+     * give up the unreachable replica, because that could lose writes. Only the operator can make
+     * that decision.
      */
     private Optional<String> whyStuck(List<NodeId> holders) {
         return holders.stream()
@@ -120,9 +129,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     private Optional<String> whyNoMove() {
-        // A keyspace can have only SEATS_MAX replicas in its whole lifetime, because each new
-        // replica gets a number (a "seat") that is never reused. Reserve the last few numbers for
-        // replacing the replicas of members that are removed from the cluster.
+        // Each new replica gets a number (a "seat") that is never reused, and a keyspace has only
+        // SEATS_MAX numbers. Stop moving replicas when few numbers are left. The rest are needed to
+        // replace the replicas of members that are removed from the cluster.
         return ring.seats().size() >= Dot.SEATS_MAX - ring.settings().copies()
                 ? Optional.of(
                         "it has had nearly "
