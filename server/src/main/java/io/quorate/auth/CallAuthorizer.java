@@ -136,9 +136,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Reads the call's credential. Runs {@code then} on success, and passes the error to
-     * {@code refused} on failure. The callback can run later, because this node may first have to
-     * verify a token, or fetch the latest users from the leader.
+     * Reads the call's credential. Runs {@code then} on success, and passes the error to {@code
+     * refused} on failure. The callback can run later, because this node may first have to verify a
+     * token, or fetch the latest users from the leader.
      */
     public void authenticate(
             Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {

@@ -64,8 +64,8 @@ public final class PrivateFiles {
 
     /**
      * Creates {@code file} atomically and durably, by writing {@code temp} and then renaming it.
-     * {@code file} must not exist yet. After a failure, neither a partial {@code file} nor
-     * {@code temp} is left behind.
+     * {@code file} must not exist yet. After a failure, neither a partial {@code file} nor {@code
+     * temp} is left behind.
      */
     public static void saveAs(Path file, Path temp, Content content) throws IOException {
         try {

@@ -242,9 +242,8 @@ public final class WatchCommand extends Subcommand {
 
     /**
      * Prints a {@code reset} or {@code live} line. These lines appear with {@code --coalesce}, when
-     * changes that the watch has not seen were already compacted. The watch then prints
-     * {@code reset}, lists the current keys, prints {@code live}, and continues with individual
-     * changes.
+     * changes that the watch has not seen were already compacted. The watch then prints {@code
+     * reset}, lists the current keys, prints {@code live}, and continues with individual changes.
      */
     private void printMark(String type, long revision, String node) throws IOException {
         print(

@@ -56,9 +56,9 @@ final class JoinCommandLine {
     /**
      * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites.
      *
-     * <p>Without the flag, the new node would form a site of its own. A cluster run with
-     * {@code --standby-timeout} needs answers from a majority of every site, so the failure of that
-     * one node would then stop the cluster.
+     * <p>Without the flag, the new node would form a site of its own. A cluster run with {@code
+     * --standby-timeout} needs answers from a majority of every site, so the failure of that one
+     * node would then stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";

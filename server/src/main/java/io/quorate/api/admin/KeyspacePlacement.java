@@ -54,8 +54,8 @@ record KeyspacePlacement(
     }
 
     /**
-     * Sets the first revision of a new consensus group. Its revisions will start above
-     * {@code floor}, and above those of any deleted keyspace with the same name.
+     * Sets the first revision of a new consensus group. Its revisions will start above {@code
+     * floor}, and above those of any deleted keyspace with the same name.
      *
      * <p>Cluster versions before {@link ClusterVersion#WITH_REVISION_MARKS} lack this feature.
      * There, {@code route} is returned unchanged if {@code floor} is 0 (none requested), and any

@@ -33,8 +33,8 @@ public final class WatchService implements WatchGrpc.AsyncService {
 
     /**
      * Lets the etcd API request progress notifications from a watch. Before it opens a watch, the
-     * etcd API stores a callback under this context key. This service passes the callback a
-     * {@code Runnable}, which the etcd API keeps and runs whenever it wants a notification.
+     * etcd API stores a callback under this context key. This service passes the callback a {@code
+     * Runnable}, which the etcd API keeps and runs whenever it wants a notification.
      */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});
