@@ -87,8 +87,9 @@ final class Authenticator {
     }
 
     /**
-     * The call's credential: from its authorization header, or from its certificate if it has no
-     * header. Empty if the header holds neither an API key nor an already verified token.
+     * Returns the call's credential without verifying any new token. The credential comes from the
+     * authorization header, or from the client's certificate if there is no header. Empty if the
+     * header holds neither an API key nor a token that was verified earlier.
      */
     Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
         if (header.isEmpty()) return Optional.of(certificate(remote));
@@ -163,10 +164,10 @@ final class Authenticator {
                 boolean isRevoked =
                         !Collections.disjoint(indexed.revokedCertificates(), fingerprints);
                 Optional<Caller> named = user.map(byName::get).map(User::caller);
-                // A certificate that names no known user normally counts as anonymous. But refuse
-                // such a certificate if any user has their own default keyspace (a "home").
-                // Otherwise a user who presented the wrong certificate by mistake would silently
-                // use the cluster's default keyspace instead of their own.
+                // A certificate that names no known user normally counts as anonymous. But once any
+                // user has their own default keyspace (a "home"), refuse such a certificate.
+                // Otherwise a user who presented the wrong certificate would silently work in the
+                // cluster's default keyspace instead of their home.
                 if (isRevoked || (named.isEmpty() && hasHomes)) yield Optional.empty();
                 yield Optional.of(named.orElse(Caller.ANONYMOUS));
             }

@@ -183,9 +183,9 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * The timelines of the cluster's data, of which each restore or failover begins a new one.
-     * Returns an empty list if the request fails. The failure can be ignored, because the snapshot
-     * request that follows will fail too, with a more precise error.
+     * Fetches the timelines of the cluster's data. Each restore or failover begins a new timeline.
+     * Returns an empty list if the request fails, because the snapshot request that follows will
+     * then fail too, with a more precise error.
      */
     private static List<Lineage.History> historiesIfKnown(KvClient client) {
         try {
@@ -199,10 +199,10 @@ final class BackupSaveCommand extends Subcommand {
      * Throws if a restore or failover happened during the backup. Each of these events begins a new
      * timeline of the cluster's data (a {@code History}).
      *
-     * <p>A backup is valid if its revision is above the revision at which the current timeline
-     * began. But a valid backup can also be exactly at that revision, because the loss of a
-     * consensus group begins a timeline without raising the revision. So the backup is also
-     * accepted if the list of timelines has not changed.
+     * <p>The backup belongs to the current timeline if the list of timelines has not changed, or if
+     * the backup's revision is above the revision at which that timeline began. Comparing revisions
+     * alone would reject some valid backups, because losing a consensus group begins a timeline
+     * without raising the revision.
      *
      * @param before the cluster's list of timelines, read before the backup began
      */

@@ -49,8 +49,8 @@ abstract class IssueCommand extends KvctlCommand {
     abstract List<Subject> subjects();
 
     /**
-     * Throws if the command would overwrite an existing file without {@code --force}. A command
-     * that sets up a new certificate authority also creates that authority here.
+     * Throws if the command would overwrite an existing file without {@code --force}. In a command
+     * that sets up a new certificate authority, this method also creates the authority.
      */
     abstract void prepare(CertificateDirectory directory, List<Subject> subjects)
             throws IOException, GeneralSecurityException;

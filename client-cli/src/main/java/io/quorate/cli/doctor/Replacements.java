@@ -92,9 +92,9 @@ final class Replacements {
     }
 
     /**
-     * Whether a member is stuck waiting for a failover to a standby site that will never happen.
-     * The member has stopped accepting log entries to prepare for the failover, but the cluster
-     * still has a majority and needs no failover. Such a member must be replaced.
+     * Whether a member has stopped accepting log entries to prepare for a failover to a standby
+     * site, although the cluster still has a majority. The failover is not needed and will never
+     * happen, so the member is stuck and must be replaced.
      */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
@@ -127,9 +127,10 @@ final class Replacements {
         }
         var commands = new Commands(cluster);
         List<Action> actions = new ArrayList<>(Commands.stop(List.of(old)));
-        // Remove the lost member instead of replacing it, if a consensus group that runs on all
-        // members has no intact replica left. 'keyspace recover' discards such a group only if all
-        // its replicas are damaged, and a new member would add an empty, undamaged replica.
+        // If a consensus group that runs on all members has no intact replica left, remove the lost
+        // member instead of replacing it. A replacement would give the group an empty but undamaged
+        // replica. That would keep 'keyspace recover' from discarding the group, because the
+        // command requires all replicas to be damaged.
         boolean removes = lostGroups.stream().anyMatch(group -> !group.isPlaced());
         String id = commands.newName(old.id());
         String address = old.listing().getPeerAddress();

@@ -29,10 +29,10 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // Rule out the unresponsive endpoints that belong to known members. This works only if the
-        // operator gave the members' advertised addresses, which is assumed if at least one
-        // endpoint is such an address. Otherwise the endpoints could be aliases, and guard() can
-        // only compare the number of unresponsive endpoints with the number of absent nodes.
+        // Drop the silent endpoints that are the advertised addresses of known members. Skip this
+        // if none of the operator's endpoints is an advertised address, because the operator may
+        // then be using aliases. In that case guard() can only compare the number of silent
+        // endpoints with the number of absent nodes.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -44,12 +44,12 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
     }
 
     /**
-     * Adds a precaution to the doctor's advice, because an endpoint that does not answer could be
-     * an unknown member with newer data.
+     * Adds a precaution to the doctor's advice, because a silent endpoint (one that does not
+     * answer) could be an unknown member with newer data.
      *
-     * <p>If there are more such endpoints than known absent nodes, the advice gets a new first
-     * step: start all nodes. Otherwise each step that loses data gets a warning that the doctor
-     * assumes these endpoints to be the known absent nodes.
+     * <p>If the silent endpoints outnumber the nodes that are known to be absent, the advice gets a
+     * new first step: start all nodes. Otherwise the doctor assumes that the endpoints belong to
+     * those absent nodes, and states this assumption in each step that loses data.
      */
     List<Step> guard(List<Step> steps) {
         if (addresses.isEmpty()) return steps;

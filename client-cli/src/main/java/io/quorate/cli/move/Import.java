@@ -35,10 +35,9 @@ final class Import {
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The cap on the safety margin in {@link #skipRevisions}. That method normally advances this
-     * cluster's revision to twice the revision of the imported etcd cluster, but not beyond this
-     * cap. If etcd's revision has itself reached the cap, the method advances to etcd's revision
-     * plus one.
+     * The highest revision to which {@link #skipRevisions} advances this cluster when it doubles
+     * etcd's revision as a safety margin. If etcd's revision is already this high, there is no
+     * margin: the cluster advances to etcd's revision plus one.
      */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
@@ -132,9 +131,9 @@ final class Import {
     }
 
     /**
-     * When an import resumes, finds the keys that it wrote before the interruption, by rereading
-     * the source up to the checkpoint. This is needed for a keyspace whose values are sets. If such
-     * a key occurs again later in the source, the import must add to the key's set instead of
+     * Lets a resumed import remember which keys it wrote before the interruption, by rereading the
+     * source up to the checkpoint. This matters when the keyspace's values are sets: if one of
+     * those keys occurs again later in the source, the import must add to the key's set instead of
      * replacing the set.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {

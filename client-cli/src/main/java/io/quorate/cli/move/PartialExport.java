@@ -56,9 +56,9 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValu
     }
 
     /**
-     * Returns the valid part of an interrupted export after one more line has been read. A key of a
-     * quorum keyspace can have several concurrent values, one on each line. Such a key counts as
-     * exported only after its last line.
+     * Extends the valid part of an interrupted export by the next line of the file. In a quorum
+     * keyspace, a key can have several concurrent values, which take one line each. The valid part
+     * includes such a key only after its last line has been read.
      */
     private static PartialExport extended(
             Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {

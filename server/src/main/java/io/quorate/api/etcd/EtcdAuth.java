@@ -70,12 +70,12 @@ final class EtcdAuth {
     }
 
     /**
-     * Whether {@code name} is the root user that Quorate created automatically, and no etcd client
-     * has asked to add root yet. Until authentication is enabled, such a root is hidden from etcd
-     * clients, whose setup scripts would otherwise skip adding it.
+     * Whether {@code name} is an automatically created root user that is still hidden from etcd
+     * clients. Root stays hidden until a client adds it or enables authentication. If root were
+     * visible earlier, the clients' setup scripts would skip adding it.
      *
-     * <p>An empty password hash identifies this state, because a client's request to add root
-     * always stores a hash ({@link User#NO_PASSWORD} if there is no password).
+     * <p>An empty password hash shows that no client has added root, because adding root always
+     * stores a hash ({@link User#NO_PASSWORD} if there is no password).
      */
     private static boolean isUnaddedRoot(Accounts accounts, String name) {
         return name.equals(User.ROOT)

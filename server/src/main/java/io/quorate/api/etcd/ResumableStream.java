@@ -65,9 +65,11 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /**
      * Whether the stream failed because its replica moved or died, so that the client should resume
-     * the stream. If the stream was forwarded to another node, a "no leader" error always counts as
-     * such a failure, because that node's replica may have just died or may be starting. When the
-     * client reopens the stream, {@link EtcdKeyspaces} waits for a leader.
+     * the stream.
+     *
+     * <p>If the stream was forwarded to another node, every "no leader" error counts, because that
+     * node's replica might have just died or might be starting. When the client reopens the stream,
+     * {@link EtcdKeyspaces} waits for a leader.
      */
     private boolean isBrokenByReplica(Status status, Metadata trailers) {
         if (status.isOk()) return false;

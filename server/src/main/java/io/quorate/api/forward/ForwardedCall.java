@@ -45,15 +45,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
     /**
-     * How long the client of a read-only stream can pause reading without risk. If the pause lasts
-     * longer and this node runs out of memory for unread responses, the node ends the stream.
+     * How long the client of a read-only stream can safely pause reading. After a longer pause,
+     * this node ends the stream if the node's memory for unread responses is full.
      */
     private static final long STALL_MILLIS_MAX = 500;
 
     /**
-     * How long a large response waits at the leader for this node to have enough memory for it.
-     * After this time, the call fails. The wait is limited because the first bytes of each waiting
-     * response are already buffered on this node, and could add up to fill its memory for unread
+     * How long this node waits for enough free memory to receive a large response from the leader.
+     * After this time, the call fails. The wait is limited because this node already buffers the
+     * first bytes of the response, and many waiting calls together could fill its memory for unread
      * responses.
      */
     private static final long ROOM_SECONDS_MAX = 20;
@@ -80,9 +80,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private long reservedBytes;
 
     /**
-     * The request of a unary call, which is forwarded only when the client half-closes (finishes
-     * sending). gRPC would not send the request any earlier: it would buffer the request, and leak
-     * the buffer if the call were cancelled or refused before the half-close.
+     * The request of a unary call. It is held here until the client half-closes (finishes sending),
+     * and is then forwarded. Passing the request to gRPC earlier would gain nothing: gRPC would
+     * buffer it until the half-close, and would leak that buffer if the call were cancelled or
+     * refused first.
      */
     private Optional<Q> unaryRequest = Optional.empty();
 
@@ -144,9 +145,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * If the target replica answers "not leader" and redirects the client, makes this call report
-     * "no leader" instead, an error that every client retries. Such redirects are common while
-     * replicas are being moved.
+     * Makes this call report "no leader" to the client when the target replica answers with a "not
+     * leader" redirect. Such redirects are common while replicas are being moved, and every client
+     * retries after "no leader".
      */
     void hideRedirects() {
         hidesRedirects = true;
@@ -327,9 +328,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /**
      * The error for a forwarded call that the leader has not answered.
      *
-     * <p>A stream of writes that has reached the leader ends with the plain gRPC status, without
-     * Quorate's error details. With those details, the client would assume that its unanswered
-     * writes had no effect, which is not known here.
+     * <p>If a stream of writes has reached the leader, its unanswered writes might have taken
+     * effect. Such a stream ends with the plain gRPC status, because Quorate's error details would
+     * make the client assume that those writes had no effect.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -125,9 +125,9 @@ public record MultiTxns(
     /**
      * Finds a keyspace's group and id; empty if the keyspace does not exist.
      *
-     * <p>While a restarted node replays its log, its metadata replica ({@code first}) can still
-     * list a deleted keyspace. So for a keyspace with its own consensus group, only the newer copy
-     * in {@code directory} decides whether the keyspace exists.
+     * <p>For a keyspace with its own consensus group, only {@code directory} decides whether the
+     * keyspace exists. This node's replica of the metadata ({@code first}) can be older: while the
+     * node replays its log after a restart, that replica can still list a deleted keyspace.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

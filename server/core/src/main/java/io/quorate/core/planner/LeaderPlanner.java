@@ -31,8 +31,8 @@ public final class LeaderPlanner {
     private LeaderPlanner() {}
 
     /**
-     * Plans leadership transfers, each from a node that leads at least two more groups than the
-     * receiving node.
+     * Plans leadership transfers. A node hands over a group only if it leads at least two more
+     * groups than the receiving node does.
      */
     public static List<Transfer> plan(ClusterState cluster) {
         List<Transfer> transfers = new ArrayList<>();
