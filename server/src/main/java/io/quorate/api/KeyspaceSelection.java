@@ -15,8 +15,9 @@ import io.quorate.wire.KeyspaceHeader;
 import java.util.Optional;
 
 /**
- * The keyspace to use for a call's requests that do not name one. It comes from the call's keyspace
- * header, or else is the user's own default ("home") keyspace. Runs on the event loop.
+ * Holds the keyspace that a call uses when a request does not name a keyspace. The call's keyspace
+ * header selects that keyspace. Without the header, the user's own default ("home") keyspace is
+ * selected. Runs on the event loop.
  */
 final class KeyspaceSelection {
 
@@ -48,9 +49,9 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Whether a keyspace might be selected for those of this call's requests that do not name one.
-     * True if the call has the keyspace header, or if any user of the cluster has their own default
-     * ("home") keyspace.
+     * Whether this call needs the step that selects a keyspace. True if the call has the keyspace
+     * header, or if any user has their own default ("home") keyspace. Always false on the peer
+     * port, and for methods that do not operate in a keyspace.
      */
     boolean isPossible() {
         return isPossible;

@@ -40,8 +40,9 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         void ended(Optional<StatusRuntimeException> failure);
 
         /**
-         * Whether the caller can accept another response now. A caller that returns false must call
-         * {@link #ready} as soon as it can accept responses again. Any thread may call this.
+         * Whether the caller can accept another response now. After returning false, the caller
+         * must invoke {@link #ready} as soon as it can accept responses again. Implementations of
+         * {@code isReady} must be thread-safe.
          */
         default boolean isReady() {
             return true;

@@ -335,10 +335,10 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with the consensus group that stores the users (group 1). Each
-     * successful check saves the group's current commit index in {@code awaitedIndex}. A later
-     * check succeeds only if the node has applied the log up to that index and knows the group's
-     * leader.
+     * Whether this node keeps up with the consensus group that stores the users (group 1). The node
+     * must know the group's leader, and must have applied the log up to {@code awaitedIndex}. If
+     * so, this method advances {@code awaitedIndex} to the current commit index, as the target for
+     * the next check.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

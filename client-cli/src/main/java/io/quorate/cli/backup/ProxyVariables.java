@@ -46,9 +46,11 @@ record ProxyVariables(
     }
 
     /**
-     * The proxy for a target; empty for a direct connection. Throws {@code
-     * IllegalArgumentException} if the variable that applies to this target is not an HTTP proxy's
-     * URL. The other variable is not validated, because it may be meant for other programs.
+     * The proxy for a target; empty for a direct connection.
+     *
+     * @throws IllegalArgumentException if the variable chosen for this target, {@code HTTPS_PROXY}
+     *     or {@code HTTP_PROXY}, does not hold the URL of an HTTP proxy. The unused variable is not
+     *     validated, because it might be meant for other programs
      */
     Optional<HttpProxy> proxyFor(URI target) {
         boolean isHttps = target.getScheme().equals("https");

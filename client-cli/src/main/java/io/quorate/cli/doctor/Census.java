@@ -190,8 +190,8 @@ final class Census {
 
     /**
      * Whether some node refuses to talk to member {@code id} because that member has lost its data.
-     * Such a report is ignored if the member itself has answered the doctor, and says that the
-     * cluster has accepted its current data directory.
+     * Returns false, though, if member {@code id} itself has told the doctor that the cluster
+     * accepts its current data directory.
      */
     private boolean isRefused(String id) {
         boolean isEstablished =
@@ -223,8 +223,8 @@ final class Census {
 
     /**
      * Whether a {@code kvd --inspect} report shows damage so severe that the node can never serve
-     * again. A running member could repair a damaged store of group 1 (the cluster's metadata). So
-     * such damage counts as permanent only if no node has answered the doctor.
+     * again. Damage to the store of the cluster's metadata (group 1) counts only if no node has
+     * answered the doctor, because a running member could repair that store.
      */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)

@@ -153,9 +153,9 @@ final class GroupState {
     }
 
     /**
-     * Whether every running voter was added to the group after its creation, and has not received
-     * the group's log yet. Such a voter does not know that it belongs to the group, so no election
-     * ever starts.
+     * Whether no election can start because none of the running voters knows that it belongs to the
+     * group. This happens if all those voters were added after the group was created, and have not
+     * received its log yet.
      */
     boolean hasOnlyOutsiders() {
         List<String> running = voters().stream().filter(this::canVote).toList();
@@ -180,8 +180,8 @@ final class GroupState {
                 .filter(node -> cluster.takesPart(node) && !node.facts().getFrozen())
                 .isEmpty()) return false;
         GroupReplicaFacts replica = replicas.get(id);
-        // Two members that cannot vote right now still count, because they soon will be able to:
-        // 1. A member without a replica, which is about to create its replica of a new group.
+        // Two kinds of member count as able to vote, although they cannot vote just yet:
+        // 1. A member that is about to create its replica of a new group.
         // 2. A member whose database failed to open, if a voter with intact data can repair it.
         return replica == null
                 || (replica.getGroup().getRole() != Role.MENDING
@@ -189,8 +189,8 @@ final class GroupState {
     }
 
     /**
-     * Whether too few voters are left both to elect a leader and to commit writes under the current
-     * leader, if there is one.
+     * Whether the group has too few voters left to work: it cannot elect a leader, and has no
+     * current leader that can still commit writes.
      */
     boolean lacksMajority() {
         boolean goesOn =
@@ -220,8 +220,8 @@ final class GroupState {
     boolean hasNoCopy() {
         if (location.getLost()) return true;
         if (holders().stream().anyMatch(this::runsUnseen)) return false;
-        // Check all replicas, not only holders(): the target of a replica move is not listed there
-        // yet, but may already have the data.
+        // Check all replicas, not only those of holders(). When a replica is being moved, the
+        // destination node can have the data before holders() lists that node.
         if (!where(replica -> !replica.getCorrupt() && replica.getLastIndex() > 0).isEmpty())
             return false;
         return !where(GroupReplicaFacts::getCorrupt).isEmpty()
@@ -230,9 +230,9 @@ final class GroupState {
     }
 
     /**
-     * Nodes from which this group's keys can still be rescued, after all current members have lost
-     * the group's data. These nodes were removed from the cluster but still have a replica. The
-     * node with the most up-to-date log comes first. Empty if a current member still has the data.
+     * The nodes that were removed from the cluster but still have an intact replica of this group,
+     * most up-to-date log first. The group's keys can be rescued from these nodes. Empty if a
+     * current member still has the data.
      */
     List<Node> formerHolders() {
         if (isFirst() || !hasNoCopy() || location.getDeleting()) return List.of();
@@ -282,9 +282,9 @@ final class GroupState {
     }
 
     /**
-     * Whether the replicas' data has diverged, and no majority of the replicas has the same data.
-     * Uses only the report of the member that has applied the most entries, because a lagging or
-     * removed replica may not know that the divergence was resolved.
+     * Whether the replicas have diverged so far that no majority of them has the same data. Trusts
+     * only the member that has applied the most log entries, because a lagging or removed replica
+     * might still report a divergence that has been resolved.
      */
     boolean isDivided() {
         return where(replica -> !replica.getCorrupt()).stream()
@@ -296,10 +296,9 @@ final class GroupState {
     }
 
     /**
-     * Whether some voter has an intact replica. Such a voter is needed to repair a replica whose
-     * database failed to open. The broken replica asks for a snapshot only from a node that
-     * contacts it. While the group has no leader, only voters contact it, with their vote requests.
-     * So an intact non-voter cannot help.
+     * Whether some voter has an intact replica, and so can repair a replica whose database failed
+     * to open. A non-voter is not enough. The broken replica requests a snapshot only from a node
+     * that contacts it, and while the group has no leader, only voters do so (to ask for votes).
      */
     private boolean hasIntactVoter() {
         return !hasNoCopy()

@@ -16,9 +16,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
         // Disaster recovery can leave quorum (leaderless) keyspaces empty, so add advice on
-        // refilling them from a backup. After 'kvd --sole-survivor' that advice would come too
-        // early, because the operator must first run 'keyspace recover'. The doctor then gives both
-        // pieces of advice together, in a later run.
+        // refilling them from a backup. Omit that advice for 'kvd --sole-survivor', where the
+        // operator must run 'keyspace recover' before refilling. A later run of the doctor
+        // recommends both steps.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -102,9 +102,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
-        // The restarts above turned off the scrub (the background scan for corruption). Restart a
-        // member again, with the scrub on, if it has rows that are wrong but pass their checksums.
-        // Only the scrub keeps the member from serving such rows.
+        // The restarts above turned off the scrub (the background scan for corruption). Some
+        // members have rows that are wrong but pass their checksums, and only the scrub stops those
+        // rows from being served. So restart those members again, with the scrub on.
         actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
@@ -152,9 +152,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The surviving members to send the disaster recovery command to. The command also names the
-     * nodes that were still being added ({@link #neverAdded}), and a member refuses a command that
-     * names a node it has never seen. So members that know all those nodes are preferred.
+     * The surviving members to send the disaster recovery command to. Prefers members that have
+     * heard of every node whose addition to the cluster was unfinished ({@link #neverAdded}). The
+     * command names those nodes, and a member refuses a command that names an unknown node.
      */
     private List<Node> coordinators() {
         List<Node> informed =
@@ -169,10 +169,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
      * The ids of the nodes that the disaster recovery command declares lost. Normally these are the
      * nodes in {@code stopped}, which the operator is told to stop first.
      *
-     * <p>If {@code stopped} is empty, the result is the removed members that are still voters of a
-     * group without a majority. This fallback is used only in the cluster's first disaster
-     * recovery. In a later recovery, it could name the same nodes as before, and the cluster would
-     * mistake the new command for a retry of the old command.
+     * <p>If {@code stopped} is empty, looks at the groups that have lost their majority, and
+     * returns their voters that are no longer cluster members. This fallback is skipped if the
+     * cluster has had a disaster recovery before. The new command could then name the same nodes as
+     * the old command, and be mistaken for a retry.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

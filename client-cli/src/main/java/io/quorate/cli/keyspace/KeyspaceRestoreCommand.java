@@ -191,8 +191,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
         // A user can own only one keyspace, called the user's "home". So refuse the restore if the
-        // user given by --owner already owns another keyspace. The exception is that the file being
-        // restored is a backup of that other keyspace.
+        // --owner user already owns another keyspace, unless the backup was taken from that
+        // keyspace.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());

@@ -20,10 +20,9 @@ import java.util.OptionalLong;
 final class ImportStats {
 
     /**
-     * The name of the checkpoint field with which a resumed import detects that the cluster has
-     * been wiped. The field holds the last key that the import stored without a TTL, and the
-     * resumed import checks that this key still exists. The field is empty if no such key was
-     * stored.
+     * The name of a field in the import's checkpoint. The field holds the last key that was
+     * imported without a TTL, or is empty if there is no such key. If that key is missing when the
+     * import resumes, the import concludes that the cluster has been wiped.
      */
     static final String WITNESS = "witness";
 

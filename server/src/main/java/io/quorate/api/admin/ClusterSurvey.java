@@ -82,8 +82,8 @@ final class ClusterSurvey {
     }
 
     /**
-     * A group's availability; empty if no node has reported its voters. Reports from nodes that run
-     * older releases are ignored.
+     * A consensus group's availability; empty if no node has reported the group's voters. Voter
+     * lists from nodes that run older releases are ignored.
      */
     Optional<GroupAvailability> of(GroupId id) {
         SortedSet<NodeId> up = up();
@@ -106,8 +106,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * The availability of a group about which no node has reported. The group has replicas on only
-     * some members, which {@code set} lists.
+     * The availability of a consensus group about which no node has reported.
+     *
+     * @param set the members that were chosen to hold the group's replicas
      */
     GroupAvailability ofSilent(ReplicaSet set) {
         return new GroupAvailability(
@@ -120,14 +121,14 @@ final class ClusterSurvey {
     }
 
     /**
-     * The availability of a quorum keyspace, whose replicas {@code ring} lists.
+     * The availability of a quorum (leaderless) keyspace.
      *
-     * <p>A node that runs an older release does not report which quorum keyspaces it serves. Such a
-     * node is assumed to serve this keyspace if its replica has finished joining, unless {@code
-     * peers} shows that the replica is not serving.
+     * <p>Nodes on older releases do not report which quorum keyspaces they serve. Such a node
+     * counts as serving if its replica has finished joining, unless {@code peers} says otherwise.
      *
-     * @param peers what this node's replica knows about the other replicas; empty if this node has
-     *     no replica
+     * @param ring the keyspace's replicas
+     * @param peers what the local replica knows about the other replicas; empty if there is no
+     *     local replica
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));
@@ -175,9 +176,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether every replica of a quorum keyspace is known to have incomplete data. True if some
+     * Whether a quorum (leaderless) keyspace is known to have no complete replica. True if some
      * replica reports that it has synced with all other nodes that hold the keyspace's data, and
-     * that none of them had a complete copy.
+     * has found no complete copy.
      */
     boolean isIncomplete(GroupId ring) {
         return !where(response -> response.getIncompleteRingsList().contains(ring.value()))

@@ -204,9 +204,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes a keyspace that is about to be deleted, for the response to the deletion. Used when
-     * the keyspace's own consensus group has lost its majority and cannot report the size, which is
-     * therefore marked as unknown. Empty unless that group has replicas on only selected members.
+     * Describes a keyspace whose consensus group has lost its majority, for the response to a
+     * request that deletes the keyspace. The size is marked as unknown, because the group cannot
+     * report it. Returns empty unless the keyspace is stored on a chosen subset of the members.
      */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()

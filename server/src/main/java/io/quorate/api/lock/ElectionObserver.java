@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Streams the current leader of an election to one client. The observer reads the queue of
- * candidates, sends the leader, and starts over when the leader's key changes. While there is no
- * leader, any change to the queue makes it start over. The observer pauses while the client is not
- * reading its responses. Runs on the event loop, except for the reads of the queue.
+ * Tells one client who leads an election, and again whenever that changes. Reads the leader from
+ * the queue of candidates, and then watches the leader's key, or the whole queue if there is no
+ * leader. Pauses while the client is not reading its responses. Runs on the event loop, except when
+ * reading the queue.
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 

@@ -116,8 +116,9 @@ public final class RingKvService implements BindableService {
     }
 
     /**
-     * Answers the first step of a two-step delete, which only fetches the key's causal context. The
-     * client then sends the real delete with that context.
+     * Builds the response to the first step of a two-step delete. That step deletes nothing, and
+     * only returns the key's causal context (version vector). The client then sends the real delete
+     * with that context.
      */
     private DeleteResponse toContext(RingReply.Found found) {
         int deleted = found.items().getFirst().values().isEmpty() ? 0 : 1;

@@ -23,9 +23,9 @@ import java.util.Optional;
 final class RingRangeStream {
 
     /**
-     * The first and smallest number of keys to read at once, for a range with a delimiter such as
-     * "/". Such a range lists "a/1" and "a/2" as one result, the "folder" "a/". The number is small
-     * because only one key of each folder is needed, and reading more is wasted work.
+     * How many keys the first read asks for, and the minimum for later reads, if the range has a
+     * delimiter. With the delimiter "/", the keys "a/1" and "a/2" are listed as one result, "a/".
+     * The number is small because one key under "a/" is enough to produce that result.
      */
     private static final int KEYS_AFTER_FOLDER = 4;
 
@@ -49,9 +49,9 @@ final class RingRangeStream {
     private Bytes unlisted;
 
     /**
-     * How many keys the next read asks for, if the range has a delimiter. Normally twice as many as
-     * the previous read added to the listing, where all keys under one prefix, such as "a/1" and
-     * "a/2" under "a/", count as one.
+     * How many keys the next read asks for, if the range has a delimiter. Normally twice the number
+     * of results that the previous read produced. With the delimiter "/", the keys "a/1" and "a/2"
+     * produce one result, "a/".
      */
     private int keysAhead = KEYS_AFTER_FOLDER;
 
@@ -157,9 +157,9 @@ final class RingRangeStream {
     }
 
     /**
-     * For a range with a delimiter such as "/", keeps only the first key of each "folder", a common
-     * prefix such as "a/". Drops all keys of a folder that was already listed, or whose prefix
-     * sorts before the start of the range.
+     * Keeps only the first key under each common prefix, if the range has a delimiter. With the
+     * delimiter "/", the keys "a/1" and "a/2" have the common prefix "a/". Keeps no key under a
+     * prefix that was already listed, or that sorts before the start of the range.
      */
     private List<RingReply.Item> firstOfEachFolder(List<RingReply.Item> items) {
         if (folders.isOff()) return items;
@@ -174,7 +174,7 @@ final class RingRangeStream {
             unlisted = name.successor();
         }
         keysAhead = Math.clamp(2L * firsts.size(), KEYS_AFTER_FOLDER, KEYS_BETWEEN_FOLDERS_MAX);
-        // If the page held only deleted keys, it says nothing about how many keys a folder has. So
+        // A page of only deleted keys does not show how many keys share a prefix such as "a/". So
         // ask for the maximum number of keys in the next read.
         if (items.isEmpty()) keysAhead = KEYS_BETWEEN_FOLDERS_MAX;
         return firsts;
