@@ -75,8 +75,8 @@ public record MethodSpec<Q>(
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
         /**
-         * The method changes no data. So even if the server ran a call and then had to drop the
-         * response, it can tell the client that the call had no effect ("not done").
+         * The method changes no data. So the server can always report a failed call as having had
+         * no effect ("not done"), even if it ran the call and then dropped the response.
          */
         READ_ONLY
     }

@@ -18,12 +18,12 @@ sealed interface Credential {
     record Invalid() implements Credential {}
 
     /**
-     * A verified client certificate, which can name a user. If the named user does not exist, the
-     * caller is treated as anonymous, with one exception.
+     * A verified client certificate, which can name a user.
      *
-     * <p>If any user in the cluster has a home keyspace (a default keyspace for that user's calls),
-     * the certificate of an unknown user is refused. Otherwise a client with the wrong certificate
-     * could use the wrong keyspace without noticing.
+     * <p>If the named user does not exist, the outcome depends on whether any user has a personal
+     * default ("home") keyspace. If no user has, the caller is treated as anonymous. Otherwise the
+     * certificate is refused, so that a client with the wrong certificate cannot end up in the
+     * wrong keyspace without noticing.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 

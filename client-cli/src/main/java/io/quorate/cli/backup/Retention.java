@@ -26,16 +26,16 @@ final class Retention {
     private final List<Entry> own;
 
     /**
-     * The manifests of the backups that were saved after the cluster's disks were rolled back to an
-     * older state. Each of these manifests lists, in {@code forks}, the earlier backups that hold
-     * writes which the rollback lost.
+     * The manifests that record a rollback of the cluster's disks to an older state. The {@code
+     * forks} field of each manifest lists the earlier backups that contain writes lost in a
+     * rollback.
      */
     private final List<BackupManifest> afterForks;
 
     /**
      * @param cluster the cluster's revision and its timelines (each restore or failover begins a
-     *     new timeline). The revision must be at least that of the cluster's newest backup, or that
-     *     backup will seem to hold writes that the cluster has lost
+     *     new timeline). The revision must not be older than the cluster's newest backup. Otherwise
+     *     this class wrongly concludes that the cluster has lost writes since that backup
      * @param entries the backups and the leftovers of failed uploads, oldest first
      */
     Retention(Lineage cluster, List<Entry> entries) {
@@ -74,9 +74,9 @@ final class Retention {
     }
 
     /**
-     * Whether a backup was saved from this cluster since its last restore or failover, and holds no
-     * writes that the cluster has lost. A backup with a higher revision than the cluster's holds
-     * lost writes: the cluster's disks must have been rolled back after the backup was saved.
+     * Whether a backup was saved from this cluster since its last restore or failover. False if the
+     * cluster has since lost some of the backup's writes, because its disks were rolled back. One
+     * sign of such a rollback is that the backup's revision is higher than the cluster's.
      */
     private boolean isCurrent(Entry entry) {
         return hasId()
@@ -86,12 +86,13 @@ final class Retention {
     }
 
     /**
-     * Whether a backup from before a failover counts as this cluster's own, which allows {@code
-     * kvctl backup save --keep} to delete the backup.
+     * Whether a backup from before a failover counts as this cluster's own. {@code kvctl backup
+     * save --keep} deletes only the cluster's own backups.
      *
-     * <p>A failover is a standby site's promotion, a recovery from a lost majority, or the loss of
-     * a group or of replicas. Each failover begins a new timeline of the data (a {@code History}).
-     * A backup from an old timeline of this cluster counts only if all of these hold:
+     * <p>"Failover" here covers the promotion of a standby site, disaster recovery after the loss
+     * of a majority, and the loss of a consensus group or of replicas. Each failover begins a new
+     * timeline of the data (a {@code History}). A backup from an old timeline counts only if all of
+     * these hold:
      *
      * <ul>
      *   <li>Every later timeline began with a failover, and not, for example, with a restore.
@@ -152,12 +153,12 @@ final class Retention {
     }
 
     /**
-     * Finds the backups that hold writes which the cluster lost when its disks were rolled back to
-     * an older state. Considers only backups saved since the last restore or failover.
+     * Finds the backups that contain writes lost in a rollback of the cluster's disks. Considers
+     * only backups saved since the last restore or failover.
      *
-     * <p>Such a backup has a higher revision than the cluster, but only until new writes raise the
-     * cluster's revision. So the result is stored in the next backup's manifest, and this method
-     * also returns the backups that earlier manifests list.
+     * <p>Right after a rollback, such a backup has a higher revision than the cluster. That
+     * evidence disappears as new writes raise the cluster's revision. So each new manifest records
+     * the backups found, including those that earlier manifests recorded.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
@@ -190,10 +191,10 @@ final class Retention {
     }
 
     /**
-     * The ids that kvctl suggests for {@code kvctl backup delete --history}, so that the operator
-     * can delete the backups that are not this cluster's own. Each id names one timeline of a
-     * cluster's data. Omits the id of this cluster's current timeline, since deleting by that id
-     * would delete current backups too.
+     * The timeline ids of the backups that are not this cluster's own. (Each restore or failover
+     * begins a new timeline of a cluster's data.) kvctl suggests these ids for {@code kvctl backup
+     * delete --history}. The id of this cluster's current timeline is left out, because that
+     * command would then delete current backups too.
      */
     List<String> foreignHistories() {
         return foreign().stream()
@@ -204,9 +205,9 @@ final class Retention {
     }
 
     /**
-     * The backups and leftovers of failed uploads that are old enough to delete. The cluster's last
-     * {@code count} backups up to and including {@code newest} are kept. The cluster's entries that
-     * are older than all the kept backups have expired.
+     * The cluster's backups and leftovers of failed uploads that are old enough to delete. Counting
+     * back from {@code newest}, {@code count} complete backups are kept. Everything older has
+     * expired.
      */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();

@@ -19,9 +19,9 @@ record Step(Kind kind, String summary, List<Loss> losses, List<String> torn, Lis
         START_MEMBERS,
         STOP_MEMBER,
         /**
-         * Runs the doctor again with {@code --gone}, which declares that some members will never
-         * return. That command loses no data. The step's {@code losses} are a preview of what the
-         * remedies that the doctor then advises would lose.
+         * The operator runs the doctor again with {@code --gone}, to declare that some members will
+         * never return. This step itself loses no data. Its {@code losses} show in advance what the
+         * doctor's next steps would lose.
          */
         DECLARE_GONE,
         FREE_SPACE,

@@ -114,8 +114,8 @@ public record MemberStatuses(List<Row> rows) {
 
     /**
      * An address for each member, including members that are down. Normally this is the member's
-     * advertised address. If a member is up but kvctl cannot connect to its advertised address, the
-     * address of the first member that answered kvctl is substituted.
+     * advertised address. If a member is up but kvctl cannot connect to that address, the list
+     * holds the address of the first member that answered kvctl instead.
      *
      * @throws KvException if no member answers
      */

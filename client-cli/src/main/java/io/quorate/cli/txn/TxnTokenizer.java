@@ -11,11 +11,17 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Splits a transaction's text into statements and words. White space ends a word. Text in {@code
- * '...'} is taken literally. In {@code "..."}, a backslash starts an escape: it is followed by a
- * quote, a backslash, {@code n}, {@code r}, {@code t} or {@code xNN}. In compares, {@code = != < >}
- * outside quotes are words of their own, and parentheses around words are dropped. {@code #} begins
- * a comment.
+ * Splits a transaction's text into statements and words.
+ *
+ * <ul>
+ *   <li>A newline or {@code ;} ends a statement, and white space ends a word.
+ *   <li>Text in {@code '...'} is taken literally.
+ *   <li>In {@code "..."}, a backslash starts an escape. It must be followed by a quote, a
+ *       backslash, {@code n}, {@code r}, {@code t} or {@code xNN}.
+ *   <li>In the transaction's conditions, each unquoted {@code = != < >} is a separate word, and
+ *       parentheses around words are dropped.
+ *   <li>{@code #} at the start of a word begins a comment.
+ * </ul>
  */
 final class TxnTokenizer {
 

@@ -45,9 +45,9 @@ record MembershipSafetyChecks(
     /**
      * Proposes a membership change, unless the change would make a keyspace unavailable.
      *
-     * <p>Keyspaces in group 1, the consensus group that stores the membership, are not checked
-     * here. That group's consensus engine itself rejects a change that is invalid or would leave
-     * the group without a quorum.
+     * <p>This method does not check the keyspaces of group 1, the consensus group that stores the
+     * membership. Group 1 protects itself: its consensus engine rejects a change that is invalid or
+     * would cost the group its quorum.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         requireReadable(change);

@@ -15,10 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Routes the calls with which a backup client reads or releases a snapshot. Other calls are routed
- * to a current replica of their group, but these go to the service on this node that took the
- * snapshot. So a running backup can finish even if the replica moves to another member. Runs on the
- * event loop.
+ * Routes a backup client's requests to read or release a snapshot. Each request goes to the local
+ * service that took the snapshot, even if the group's replica has since moved to another member. So
+ * moving a replica does not break a running backup. Runs on the event loop.
  */
 public final class SnapshotReads {
 

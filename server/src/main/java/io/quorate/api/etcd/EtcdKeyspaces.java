@@ -63,10 +63,10 @@ final class EtcdKeyspaces {
      * this node.
      *
      * <p>For a stream with etcd's require-leader header, this method also waits for a leader to be
-     * elected, and fails with "no leader" if that takes too long. The wait is done here even if the
-     * stream will be forwarded, because a "no leader" error from another member never reaches the
-     * client: {@link ResumableStream} turns it into an error that makes the client reopen the
-     * stream.
+     * elected, and fails with "no leader" if that takes too long. This node does the waiting even
+     * if it will forward the stream to another member. That member's "no leader" error would never
+     * reach the client, because {@link ResumableStream} replaces it with an error that makes the
+     * client reopen the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();
@@ -134,8 +134,9 @@ final class EtcdKeyspaces {
 
     /**
      * Authenticates the caller and selects its keyspace. On a port that serves only one keyspace,
-     * refuses a call whose header names a different keyspace. This refusal comes only after
-     * authorization, or anyone could find the name of the port's keyspace by trying names.
+     * refuses a call whose header names a different keyspace. The caller's permissions are checked
+     * first. Otherwise anyone could guess names until one is accepted, and so learn which keyspace
+     * the port serves.
      */
     private CompletableFuture<SelectedKeyspace> select(EtcdCaller caller) {
         Optional<String> wanted = caller.portKeyspace().or(caller::named);
@@ -180,9 +181,9 @@ final class EtcdKeyspaces {
 
     /**
      * Whether this node can serve the keyspace. The keyspace's group must have a leader, and the
-     * local replica, if there is one, must not be far behind. The answer is also false if this node
-     * was removed from the cluster, has lost its disk, or is fenced (its site has stopped serving,
-     * because another site was or may be promoted).
+     * local replica, if there is one, must not be far behind. Always false if this node was removed
+     * from the cluster, has lost its disk, or is fenced. A node is fenced when its site has stopped
+     * serving because a standby site has taken over, or might have.
      */
     boolean isHealthy(SelectedKeyspace keyspace) {
         EtcdGroup first = ofDefault.first();

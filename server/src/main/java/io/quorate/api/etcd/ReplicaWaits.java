@@ -52,9 +52,9 @@ record ReplicaWaits(EtcdCall call) {
      * write stays committed in either case.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // Do not wait for a replica that has stopped serving, because this node then forwards the
-        // client's next calls to another member. The client still sees its write there, except
-        // perhaps in a serializable read, which is allowed to be stale.
+        // Do not wait if the local replica has stopped serving. This node then forwards the
+        // client's next calls to another member, where the client sees its write. Only a
+        // serializable read might miss the write, and such a read is allowed to be stale.
         if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
@@ -92,9 +92,9 @@ record ReplicaWaits(EtcdCall call) {
      * Tries to raise an empty store from revision 0 to revision 1, because etcd clients treat
      * revision 0 as "no revision". Completes at once if the revision is already positive.
      *
-     * <p>In the group that stores the default keyspace, a write that changes nothing raises the
-     * revision. In any other group, the SkipRevisions RPC does. If the user lacks the write
-     * permission for that RPC, the revision stays 0 and the future still completes normally.
+     * <p>For the consensus group of the default keyspace, this method makes a write that changes
+     * nothing. For any other group it calls the SkipRevisions RPC, which needs write permission. If
+     * the user lacks that permission, the revision stays 0 and the future completes normally.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);

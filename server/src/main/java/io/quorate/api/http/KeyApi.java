@@ -194,10 +194,11 @@ record KeyApi(Predicate<String> isOwnHost) implements HttpApi {
 
         /**
          * The consensus group to which a range read or watch is sent: the {@code group} query
-         * parameter, or by default the keyspace's current group. A client that resumes a read or
-         * watch passes the group from its last response. If the keyspace has since been deleted and
-         * recreated in another group, the request then fails, instead of continuing in the new
-         * keyspace.
+         * parameter, or by default the keyspace's current group.
+         *
+         * <p>To resume a read or watch, a client passes the group from its last response. This
+         * makes the request fail if the keyspace has been deleted and recreated in another group.
+         * Otherwise the client would continue in the new keyspace without noticing.
          */
         private String group() {
             return query.number("group").map(String::valueOf).orElse(GroupHeader.AUTO);

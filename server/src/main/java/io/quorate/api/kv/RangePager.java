@@ -265,9 +265,10 @@ final class RangePager {
     }
 
     /**
-     * Frees memory while the client is not reading. Closes the cursor at once, unless the client
-     * asked for sorted results. If the client has stalled for long, or the node has too many store
-     * snapshots open, closes both the cursor and this read's snapshot, sorted or not.
+     * Frees resources while the client is not reading. If the client has stalled for long, or the
+     * node has too many store snapshots open, closes this read's cursor and its snapshot. Otherwise
+     * closes only the cursor. A sorted read keeps even its cursor in that case, because reopening
+     * the cursor would read the range from its start again.
      */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;
@@ -387,8 +388,8 @@ final class RangePager {
         }
 
         /**
-         * Requests a new snapshot of the store, to continue at the same revision after this
-         * snapshot was closed. Repeated calls do nothing.
+         * Requests a new snapshot of the store to replace the closed one, so that the read can
+         * continue at the same revision. Repeated calls do nothing.
          */
         void reopen() {
             if (isReopening) return;

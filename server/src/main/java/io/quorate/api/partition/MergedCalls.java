@@ -103,10 +103,10 @@ final class MergedCalls {
     /**
      * Adds up the partitions' descriptions into one description of the keyspace.
      *
-     * <p>The header's revision is the sum of the partitions' revisions. For the sake of older
-     * clients, it must not be below any partition's revision. An older client that caches one
-     * partition considers its cache current once the cache reaches the header's revision, so a
-     * lower revision could make a stale cache look current.
+     * <p>The header's revision is the sum of the partitions' revisions, and so is at least the
+     * revision of each partition. Older clients depend on this. They consider their cache of a
+     * partition current once the cache reaches the header's revision, so a lower revision could
+     * make a stale cache look current.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {

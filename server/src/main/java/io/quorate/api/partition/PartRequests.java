@@ -34,9 +34,9 @@ final class PartRequests {
     }
 
     /**
-     * The consensus groups of the partitions to read. Skips a partition that the client wants to
-     * read at revision 0, when the partition was still empty. A request for revision 0 would
-     * instead return the partition's latest keys.
+     * The consensus groups of the partitions to read. If the client asks for a partition as of
+     * revision 0, that partition is left out, because it was empty then. The partition itself would
+     * take revision 0 to mean "latest".
      */
     List<GroupId> groups() {
         return keyspace.groups().stream()

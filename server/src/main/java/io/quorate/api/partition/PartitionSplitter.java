@@ -69,9 +69,9 @@ public final class PartitionSplitter implements CallSplitter {
     /**
      * How to serve one call.
      *
-     * @param chargedTo the group that the call's resource use is charged to; for a split call, the
-     *     group of partition 0. The node limits each group's share of two resources: memory for
-     *     merging responses, and outstanding requests to partitions
+     * @param chargedTo the group whose quota the call uses; for a split call, the group of
+     *     partition 0. The node limits how much memory each group uses for merging responses, and
+     *     how many requests to partitions each group has outstanding
      */
     private record Plan<A>(GroupId chargedTo, Consumer<SplitCall<A>> serve) {}
 
@@ -317,9 +317,9 @@ public final class PartitionSplitter implements CallSplitter {
     }
 
     /**
-     * Throws a gRPC error if the request is an exactly-once write, which must not be rerouted to
-     * another partition. Duplicates are detected by the client's id, and that id is registered only
-     * in the consensus group that the client addressed.
+     * Throws a gRPC error if the request is an exactly-once write, because such a write cannot be
+     * rerouted to another partition. A partition recognizes a retried write by the client's id, and
+     * the client has registered that id only with the partition that it addressed.
      */
     static void requireUnnumbered(RequestContext context) {
         if (context.getClientId() != 0)

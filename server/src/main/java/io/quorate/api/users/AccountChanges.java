@@ -49,8 +49,8 @@ public record AccountChanges(
         Supplier<Optional<Channel>> otherLeader) {
 
     /**
-     * The longest that the response to a change of users or roles waits for the change to spread.
-     * The change is committed in consensus group 1, and all other groups then copy it.
+     * How long to delay the response to a change of users or roles, at most, while the other
+     * consensus groups copy the change from group 1, which stores the users and roles.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -107,8 +107,8 @@ public record AccountChanges(
      * Refuses a change of users or roles while authentication is off, unless the change turns
      * authentication on.
      *
-     * <p>Such a change would enter the log without its caller's name. If authentication were turned
-     * on before the entry is applied, the change would escape the permission check.
+     * <p>With authentication off, a log entry does not name its caller. If authentication were
+     * turned on before that entry is applied, the entry would escape the permission check.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
@@ -137,10 +137,10 @@ public record AccountChanges(
 
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
-        // An etcd client adds the user root before it enables authentication. Quorate has already
-        // created root by then, so that request only sets the password. An empty password hash
-        // means that no client has added root yet. So if the client gives no password, store the
-        // NO_PASSWORD marker instead.
+        // An etcd client adds the user root before it enables authentication. In Quorate, root
+        // already exists, so the client's request only sets root's password. If the request has no
+        // password, store the NO_PASSWORD marker. An empty hash would not do, because it means that
+        // no client has added root yet.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->

@@ -13,11 +13,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Chooses the voters of group 1, the consensus group that stores the cluster's metadata. If the
- * operator is draining a voter (moving its replicas away), the planner replaces it with a learner
- * from the primary site, never from a standby site. If the operator has configured a number of
- * voters, the planner maintains that number, and also replaces dead voters. The planner never
- * removes a member from the cluster, because that cannot be undone.
+ * Chooses the voters of group 1, the consensus group that stores the cluster's metadata.
+ *
+ * <p>When the operator drains a voter (moves its replicas away), the planner promotes a learner in
+ * its place. The learner always comes from the primary site, never from a standby site. If the
+ * operator has configured a number of voters, the planner maintains that number, and also replaces
+ * dead voters. The planner never removes a member from the cluster, because that cannot be undone.
  */
 public final class VoterPlanner {
 
