@@ -29,8 +29,8 @@ final class StepQueue {
     }
 
     /**
-     * Puts a step at the front of the queue. If the queue closes first, the step is dropped, so
-     * whatever it references can be garbage-collected.
+     * Puts a step at the front of the queue. If the queue closes before the step runs, the step is
+     * dropped, so that the objects it references can be garbage-collected.
      */
     void insert(Runnable next) {
         if (!isClosed) steps.addFirst(next);

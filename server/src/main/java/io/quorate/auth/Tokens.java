@@ -49,8 +49,9 @@ public final class Tokens {
         /** The token expires one {@link #LIFETIME} after the sign-in. */
         FIXED(PREFIX),
         /**
-         * The token expires one {@link #LIFETIME} after its last use. Each member knows only the
-         * uses that it saw itself. A member that has seen no use measures from the sign-in.
+         * The token expires one {@link #LIFETIME} after its last use. Members do not tell each
+         * other about uses, so each member counts from the last use that it saw, or else from the
+         * sign-in.
          */
         SLIDING("qs_");
 
@@ -230,8 +231,8 @@ public final class Tokens {
     }
 
     /**
-     * Whether a token has expired. As a side effect, extends the lifetime of an unexpired token
-     * that has a sliding expiry.
+     * Whether a token has expired. If the token is still valid and its lifetime counts from its
+     * last use (sliding expiry), this call also restarts that lifetime.
      */
     boolean hasExpired(Credential.Token token) {
         long now = clock.millis();

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Finds the newest of the backups stored in one place. A backup is the newest if its data is a
- * later state of the data in each of the other backups.
+ * Finds the newest of the backups stored in one place. A backup counts as the newest only if every
+ * other backup holds an earlier state of the same data.
  */
 final class NewestBackup {
 
@@ -31,8 +31,8 @@ final class NewestBackup {
      * <ul>
      *   <li>Another backup is not an earlier state of the same data. For example, it comes from
      *       another cluster, or has writes that a restore discarded.
-     *   <li>There are several backups, and the last has no manifest, so only its timestamp shows
-     *       its age. But that timestamp is in the future, and cannot be trusted.
+     *   <li>There are several backups, and the age of the last is unknown: it has no manifest, and
+     *       its timestamp is in the future.
      * </ul>
      *
      * @param backups oldest first, and at least one
@@ -68,17 +68,18 @@ final class NewestBackup {
     }
 
     /**
-     * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
-     * earlier}, and is therefore the better one to restore.
+     * Whether the backup {@code newest} holds a later state of the same data as the backup
+     * {@code earlier}, and is therefore the better one to restore.
      *
      * <p>Each restore or failover begins a new timeline of the data, which branches off the old
-     * timeline. A backup from an old timeline precedes {@code newest}, except in two cases:
+     * timeline. If {@code earlier} is from an old timeline and {@code newest} is from the new
+     * timeline, the result is true, except in two cases:
      *
      * <ul>
-     *   <li>The backup was saved after the first backup of {@code newest}'s timeline. This shows
-     *       that the old cluster kept running.
-     *   <li>The backup has writes that a restore discarded, by going back to a lower revision.
-     *       Writes that a failover lost do not matter here, because the same cluster continued.
+     *   <li>{@code earlier} was saved after the first backup of the new timeline. This shows that
+     *       the old cluster kept running.
+     *   <li>A restore went back to a lower revision, and so discarded writes that {@code earlier}
+     *       contains. Writes lost in a failover do not count, because the same cluster continued.
      * </ul>
      */
     private static boolean precedes(BackupManifest earlier, BackupManifest newest) {
@@ -92,9 +93,10 @@ final class NewestBackup {
     }
 
     /**
-     * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
-     * earlier}. Used when {@code earlier} lacks the id that tells which timeline of the data it
-     * comes from, so this method compares cluster ids and revisions instead.
+     * Whether the backup {@code newest} holds a later state of the same data as the backup
+     * {@code earlier}, judged by their cluster ids and revisions. This is the fallback for when
+     * {@code earlier} has no timeline id. (Each restore or failover begins a new timeline of the
+     * data.)
      */
     private static boolean precedesWithoutId(BackupManifest earlier, BackupManifest newest) {
         List<History> lineage = newest.lineage();

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 final class MachineFaults {
 
     /**
-     * How much disk space the operator is told to free. A member accepts writes again at 160 MiB
-     * free, and this adds headroom.
+     * How much disk space the doctor tells the operator to free. A member with a full disk accepts
+     * writes again once 160 MiB are free; the rest is headroom.
      */
     private static final long FREE_BYTES = 256L << 20;
 

@@ -81,7 +81,7 @@ final class SessionFile {
     }
 
     /**
-     * Continues the session in the file.
+     * Resumes the session whose token is saved in the file.
      *
      * @throws IllegalArgumentException if the file has no valid token
      */
@@ -121,7 +121,8 @@ final class SessionFile {
     }
 
     /**
-     * The token in a file. A missing or empty file (as from mktemp) begins a new session.
+     * Reads the session token from a file. If the file is missing or empty (as from mktemp),
+     * returns the token of a new session.
      *
      * @throws IllegalArgumentException if the file has no valid token
      */

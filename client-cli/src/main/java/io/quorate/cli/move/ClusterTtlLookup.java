@@ -22,8 +22,8 @@ final class ClusterTtlLookup implements TtlLookup {
     /**
      * Creates the lookup.
      *
-     * @param namePrefix the text to put before a lease's id to form the lease's name in the export.
-     *     The name lets an import see which keys share a lease
+     * @param namePrefix the prefix of lease names in the export. A lease's name is this prefix plus
+     *     the lease's id. An import uses these names to find the keys that share a lease
      */
     ClusterTtlLookup(KvClient client, String namePrefix) {
         this.namePrefix = namePrefix;

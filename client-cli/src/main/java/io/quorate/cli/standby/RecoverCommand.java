@@ -93,9 +93,9 @@ public final class RecoverCommand extends Subcommand {
     /**
      * Recovers the cluster from the loss of a majority of its members.
      *
-     * <p>Retries, because the first attempt can fail even when nothing is wrong. The attempt tells
-     * the surviving members to stop accepting log entries. A member that is the only voter of a
-     * consensus group reacts by restarting, which interrupts the attempt.
+     * <p>This method retries, because the first attempt can interrupt itself. That attempt tells
+     * the surviving members to stop accepting log entries, and a member then restarts if it is the
+     * only voter of a consensus group.
      */
     private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;

@@ -26,9 +26,9 @@ record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
     /**
      * Throws a gRPC error unless all members support tenants ({@link ClusterVersion#WITH_TENANTS}).
-     * Accepts the cluster version stored in either this group or the metadata group (group 1),
-     * because a new group's copy of the version is out of date until shortly after its first
-     * election.
+     * Each consensus group stores a copy of the cluster version, and a new group's copy is stale
+     * until shortly after the group's first election. So this check also accepts the copy in the
+     * metadata group (group 1).
      */
     void requireTenants(String feature) {
         if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)

@@ -50,9 +50,10 @@ public final class EtcdGroup {
     final ViewReads reads;
 
     /**
-     * Lets calls wait until this replica has caught up with the group's leader. Catching up takes a
-     * linearizable read, which calls that wait at the same time share. Despite its name, {@link
-     * RightsSync} works for any group, and not only for the group that stores users' rights.
+     * Lets calls wait until this replica has caught up with the group's leader. The replica catches
+     * up by making one linearizable read for all the waiting calls. Despite its name,
+     * {@link RightsSync} works for any group, and not only for the group that stores users'
+     * permissions.
      */
     final RightsSync sync;
 
@@ -138,9 +139,9 @@ public final class EtcdGroup {
 
     /**
      * The error for a call that this replica cannot serve because the replica has no leader. For
-     * the first few seconds without a leader, the error makes the client retry at another member.
-     * After {@link WatchLimits#leaderlessNanos()}, when watches fail too, the error is etcd's "no
-     * leader".
+     * the first few seconds without a leader ({@link WatchLimits#leaderlessNanos()}), the error
+     * makes the client retry at another member. After that time, calls get etcd's "no leader"
+     * error, and watches fail too.
      *
      * <p>The "no leader" error is delayed to protect leases: etcd's Go client stops renewing its
      * leases on that error, if the application has set the require-leader header.

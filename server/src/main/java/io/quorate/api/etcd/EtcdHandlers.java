@@ -196,8 +196,8 @@ final class EtcdHandlers {
 
     /**
      * Registers a unary read method that needs no leader. If this member has just started, each
-     * call first waits for the member to catch up, but the wait can end sooner than for other
-     * methods: see {@link ReplicaWaits#isAdmittedLocally}.
+     * call first waits for the member to catch up. If the member finds no leader, these calls stop
+     * waiting sooner than other calls: see {@link ReplicaWaits#isAdmittedLocally}.
      */
     private <Q, A extends Message> void ofLocalData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {

@@ -30,8 +30,8 @@ final class EtcdKv {
     private static final long REMOVAL_POLL_MILLIS = 100;
 
     /**
-     * One instance serves all keyspaces, so that it bounds the total memory of their large range
-     * reads.
+     * Serves range reads. All keyspaces share this instance, so that one memory limit covers all
+     * large range reads.
      */
     private final EtcdRanges ranges = new EtcdRanges();
 
@@ -121,8 +121,9 @@ final class EtcdKv {
 
     CompletableFuture<Etcd.CompactionResponse> compact(
             EtcdCall call, Etcd.CompactionRequest request) {
-        // Refuse to compact a non-default keyspace that has no consensus group of its own: it
-        // shares the default group's MVCC history with other keyspaces.
+        // Refuse to compact a non-default keyspace that is stored in the default keyspace's
+        // consensus group. All keyspaces in that group share one MVCC history, so the compaction
+        // would affect the others too.
         if (!call.node().keyspace().isDefault() && call.node().group().id.isFirst())
             throw EtcdError.DENIED.exception();
         if (request.getRevision() < 1) throw EtcdError.COMPACTED.exception();

@@ -121,9 +121,9 @@ final class EtcdSnapshot {
     }
 
     /**
-     * Sends a page of keys, and goes on with the following pages. Completes {@code all} after the
-     * last page. Returning a future instead would build a chain of futures that keeps earlier pages
-     * in memory.
+     * Sends this page of keys and all following pages, and then completes {@code all}. This method
+     * does not return a future of its own, because a chain of one future per page would keep the
+     * earlier pages in memory.
      */
     private void sendKeys(DumpKeysResponse page, CompletableFuture<Void> all) {
         send(() -> file.keys(page.getKvsList()));

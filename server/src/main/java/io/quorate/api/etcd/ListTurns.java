@@ -31,8 +31,8 @@ final class ListTurns {
         }
 
         /**
-         * Removes this range read from the queue. If it was running, lets the next one start. Call
-         * it once.
+         * Removes this range read from the queue. If this read was running, the next read can
+         * start. Call this method only once.
          */
         void end() {
             keyspace.turns.remove(this);

@@ -28,9 +28,10 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // A probe that presents a node's certificate and names no keyspace gets the ordinary health
-        // check. Only users have a default keyspace of their own, so there is nothing to look up. A
-        // lookup could also make the probe wait for the consensus group that stores the users.
+        // Give the ordinary health check to a caller of the default keyspace, and to a caller that
+        // presents a node's certificate and names no keyspace. A node, unlike a user, has no
+        // default keyspace of its own. Looking for one could also make the health check wait for
+        // the consensus group that stores the users.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);

@@ -46,9 +46,9 @@ final class TxnPlan {
             new IdentityHashMap<>();
 
     /**
-     * How many more of the transaction's steps the plan may copy before the transaction is rejected
-     * as too large. Steps are copied when a nested condition is moved to the front: both branches
-     * of the condition then need the steps that came before and after it.
+     * The number of transaction steps that the plan can still copy. If more copies are needed, the
+     * transaction is rejected as too large. The plan copies steps when it moves a nested condition
+     * to the front, because both branches then need the steps around that condition.
      */
     private long copiesLeft = Limits.TXN_TOTAL_MAX;
 
@@ -56,9 +56,9 @@ final class TxnPlan {
 
     /**
      * Plans an etcd transaction. etcd evaluates all conditions before any operation, so the plan
-     * moves each nested condition ahead of the operations that could affect it. Those operations
-     * are copied into both branches of the condition. Throws etcd's "too many operations" error if
-     * too many copies are needed.
+     * moves each nested condition ahead of the operations that could affect it. The operations
+     * around such a condition are copied into both of its branches. Throws etcd's "too many
+     * operations" error if too many copies are needed.
      */
     TxnPlan(TxnStep.Branch steps) {
         root = steps.map(this::hoist);
@@ -167,10 +167,10 @@ final class TxnPlan {
     }
 
     /**
-     * Translates an etcd compare into a Quorate compare. Quorate does not accept a compare on an
-     * empty key range or with a negative number, so this method evaluates those compares itself.
-     * For one that is always true, it returns empty. For one that is always false, it returns a
-     * valid compare that is always false too.
+     * Translates an etcd compare into a Quorate compare. Quorate rejects a compare that has an
+     * empty key range or a negative number, so this method evaluates such a compare itself. If the
+     * compare is always true, the result is empty. If the compare is always false, the result is a
+     * valid compare that is also always false.
      */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);

@@ -57,8 +57,9 @@ public record GroupContext(
     }
 
     /**
-     * Passes the replica's state to {@code then} on the event loop, or fails the call. Any thread
-     * may call this.
+     * Waits until the replica can serve a read at the given consistency level, and then passes the
+     * replica's state to {@code then} on the event loop. If the read cannot be served, fails
+     * {@code call} instead. Callable from any thread.
      */
     public void read(
             ReplicaInput.ReadLevel level,

@@ -60,8 +60,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private long createRevision;
 
     /**
-     * The mod revision of this call's key in the lock's queue, as of the call's attempt to add that
-     * key. 0 if the call made no such attempt, because it only resumes the wait of an earlier call.
+     * The mod revision that this call's key had just after the call joined the lock's queue. 0 if
+     * the call did not join the queue itself, but resumes the wait of an earlier call.
      */
     private long modRevision;
 

@@ -122,9 +122,9 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
         RingSession session =
                 token.map(state -> RingSessionCodec.session(state.inRing(), guarantees))
                         .orElse(RingSession.NONE);
-        // Refuse the request if the client's session has used a replica group that is too new for
-        // this node to know. The keyspace might have been deleted and recreated in that group, and
-        // this node would then serve the deleted keyspace's data.
+        // Refuse the request if the client's session has used a consensus group or quorum keyspace
+        // that this node has not heard of yet. The requested keyspace might have been deleted and
+        // recreated, and this node would still serve the deleted keyspace's data.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
             throw ApiError.BEHIND.notDone(
                     "the session has used a keyspace that this member does not know yet");

@@ -12,17 +12,17 @@ public final class TokenBucket {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The longest time that a user's bucket can need to become full again. This caps how far the
-     * balance can go negative. The cap is needed because watch responses are never delayed, and so
-     * keep taking tokens from an empty bucket.
+     * Caps a user's negative balance: the bucket never needs longer than this to refill. Without a
+     * cap, the balance could fall without limit, because watch responses are never delayed and take
+     * tokens even from an empty bucket.
      */
     private static final long USER_REFILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerToken;
 
     /**
-     * The time that a just emptied bucket needs to become full. The balance is stored as the time
-     * left until the bucket is full, so requests must wait while more than this time is left.
+     * The bucket counts as empty, and requests must wait, while it needs longer than this to
+     * refill. (The bucket stores no token count, only the time at which it will be full.)
      */
     private final long emptyNanos;
 
