@@ -12,11 +12,11 @@ import java.util.function.Supplier;
  * This node's gRPC services for one consensus group, or for one quorum (leaderless) keyspace. Runs
  * on the event loop.
  *
- * @param services the services. The node refuses calls to any method that is not among them
+ * @param services the gRPC services. The node refuses a call to a method that they do not define
  * @param otherLeader the group's leader, if it is known and is not this node. Always empty for a
  *     quorum keyspace
- * @param serves whether this node's replica accepts calls. Matters only for a group that has
- *     replicas on selected members, rather than on all
+ * @param serves whether this node's replica accepts calls. Matters only if the group is replicated
+ *     on a subset of the members
  * @param onStop runs when the group or node stops. It ends each open stream once the stream's
  *     pending responses are sent
  */

@@ -67,8 +67,8 @@ record Divisions(ClusterView cluster, GroupState group) {
     }
 
     /**
-     * Groups the ids of the intact replicas by state hash, largest set first. Omits the sets that
-     * contain no voter.
+     * For each distinct state hash, the ids of the members whose replica has that hash. The longest
+     * list comes first. Ignores corrupt and empty replicas, and any hash that no voter has.
      */
     private List<List<String>> states() {
         Map<ByteString, List<String>> byDigest = new LinkedHashMap<>();
@@ -144,8 +144,8 @@ record Divisions(ClusterView cluster, GroupState group) {
     }
 
     /**
-     * The next step toward having a majority of voters hold the state of member {@code chosen},
-     * which the operator has decided to keep.
+     * Advises the next step after the operator has decided to keep the state of member {@code
+     * chosen}. The goal is to copy that state to a majority of the voters.
      */
     private Step spread(String chosen, List<List<String>> states) {
         List<String> agreeing =
@@ -166,10 +166,9 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // With an even number of voters, add a member instead of replacing one, so that there can
-        // be no tie. A new member does not always get the state that the operator chose: it can
-        // rebuild its state from the log instead. So a replacement could leave the voters evenly
-        // split between two states.
+        // If the number of voters is even, add a member instead of replacing one. A replacement
+        // could end in a tie between two states, because the new member does not always receive the
+        // chosen state: it sometimes rebuilds its state from the log.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

@@ -29,8 +29,8 @@ record CheckedFile(Path path, KeyspaceFile.Summary summary) {
     }
 
     /**
-     * The limits for the restored keyspace: those in {@code given}, with the saved keyspace's
-     * limits as defaults.
+     * The limits for the restored keyspace. Each limit comes from {@code given} if it is set there,
+     * and otherwise from the keyspace saved in the file.
      */
     KeyspaceLimits limits(KeyspaceLimits given) {
         var saved = summary.keyspace().getLimits();

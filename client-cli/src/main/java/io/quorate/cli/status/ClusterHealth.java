@@ -129,8 +129,8 @@ public record ClusterHealth(
     }
 
     /**
-     * The problems that the reachable members have in one consensus group. Not used for group 1,
-     * the group that stores the cluster's metadata and default keyspace.
+     * The problems that the reachable members have in one consensus group. Not used for the
+     * metadata group (group 1), which also stores the default keyspace.
      */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();

@@ -33,10 +33,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * How many keys a run's range reads may cover, per operation that the run is allowed. The run
-     * ends early once range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys in
-     * total. This bounds memory: recording and checking a range read takes about 300 bytes for each
-     * key in its range, or half as much for a key that was absent.
+     * Limits the memory that recorded range reads use. A run ends early once its range reads have
+     * covered {@code PAIRS_PER_OPERATION * operationsMax} keys in total. Recording and checking a
+     * range read takes about 300 bytes for each key in its range, or half as much for an absent
+     * key.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -222,8 +222,8 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);
-            // Also delete the keys of the clients that wait for the workload's distributed lock.
-            // Those keys are attached to other leases.
+            // Also delete the queue entries of the workload's distributed lock, which are attached
+            // to other leases.
             client.delete(Keys.prefix(Bytes.utf8(settings.prefix() + LockClient.LOCK)));
         } catch (KvException why) {
             leftBehind.put(settings.prefix(), why);

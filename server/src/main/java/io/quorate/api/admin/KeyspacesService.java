@@ -328,9 +328,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps {@code call} so that its response describes the keyspace as {@code keyspace}. The
-     * unwrapped response would wrongly show zero keys, because it comes from the metadata group
-     * (group 1), which does not count the keys that another group stores.
+     * Wraps {@code call} to replace the keyspace description in its response with {@code keyspace}.
+     * The original description wrongly shows zero keys. It comes from the metadata group, which
+     * does not count the keys stored in other consensus groups.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {

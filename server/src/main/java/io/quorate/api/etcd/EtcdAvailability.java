@@ -10,8 +10,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides whether this member serves etcd clients from its replica of one consensus group. etcd
  * clients spread their calls over all members that respond, so a member with stale data must refuse
- * them. This member refuses while it is far behind after a start, if it was removed from the
- * cluster or has lost its disk, or if the replica itself accepts no calls. Runs on the event loop.
+ * calls. This member refuses them in these cases:
+ *
+ * <ul>
+ *   <li>It has not caught up since its start, and is far behind.
+ *   <li>It was removed from the cluster, or has lost its disk.
+ *   <li>Its replica of the group accepts no calls.
+ * </ul>
+ *
+ * <p>Runs on the event loop.
  */
 final class EtcdAvailability {
 
@@ -19,9 +26,9 @@ final class EtcdAvailability {
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * How long a member that has just started delays serializable reads while it looks for the
-     * group's leader. Such reads need no leader, but could return stale data right after a start.
-     * If a leader exists, the member finds it within this time, and catches up before it responds.
+     * How long a member that has just started delays serializable reads while it knows no leader.
+     * Such reads need no leader, but right after a start they could return stale data. The delay
+     * gives the member time to find the leader and catch up.
      */
     private static final long STARTING_LOCAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -42,7 +49,7 @@ final class EtcdAvailability {
 
     /**
      * Completes when reads that need no leader should stop waiting for this member to catch up.
-     * That is never later than {@link #settled}.
+     * Other calls wait for {@link #settled}, which completes at the same time or later.
      */
     private final CompletableFuture<Void> settledLocally = new CompletableFuture<>();
 
@@ -145,9 +152,9 @@ final class EtcdAvailability {
     }
 
     /**
-     * Like {@link #admit}, for a read that needs no leader, such as a serializable read. If a
-     * member that has just started finds no leader, such a read stops waiting sooner than other
-     * calls.
+     * Like {@link #admit}, but for a read that needs no leader, such as a serializable read. If
+     * this member has just started and finds no leader, the read waits only about {@link
+     * #STARTING_LOCAL_NANOS}, which is less than other calls wait.
      */
     CompletableFuture<Void> admitLocal() {
         return settledLocally.thenRun(this::requireAvailable);

@@ -89,12 +89,14 @@ final class EtcdRanges {
     }
 
     /**
-     * Completes {@code room} once there is memory for a response of this size. {@code node} is the
-     * node's memory for responses that clients have not read yet, and {@code share} is the part
-     * guaranteed to the keyspace. Space in either is enough.
+     * Completes {@code room} once there is memory for a response of this size. Free memory in
+     * either budget is enough.
      *
      * <p>This method is static so that its callback does not keep the collected pages in memory
      * after the call has ended.
+     *
+     * @param node the node's memory budget for responses that clients have not read yet
+     * @param share the part of that budget that is guaranteed to the keyspace
      */
     private static void completeWithRoom(
             ResponseBudget node, ResponseBudget share, long bytes, CompletableFuture<Void> room) {
@@ -178,8 +180,9 @@ final class EtcdRanges {
         }
 
         /**
-         * Completes when the response fits into the node's memory budget for unread responses, or
-         * into the part of that budget which is guaranteed to the keyspace.
+         * Completes when there is memory for the response. The memory can come from the node's
+         * shared budget for responses that clients have not read yet, or from the keyspace's
+         * guaranteed share.
          */
         CompletableFuture<Void> awaitRoom() {
             awaited = new CompletableFuture<>();

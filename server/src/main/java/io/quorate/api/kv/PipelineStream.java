@@ -43,9 +43,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
-     * Gets are delayed while the client has this many bytes of unread results. The limit is small
-     * because a client's Pipeline calls to several consensus groups can be multiplexed over one
-     * gRPC stream. A large backlog in this call would delay the results of the other calls.
+     * Gets wait while the client has this many bytes of unread results. The limit is small because
+     * this call can share one gRPC stream with the client's calls to other consensus groups. A
+     * large backlog here would delay the results of those calls.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 
@@ -86,10 +86,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The queue of started gets whose read of the store can be postponed until there is memory for
-     * the result. These gets read in request order, because results are sent in that order.
-     * Otherwise a later get's result, which cannot be sent yet, could take the memory that an
-     * earlier get needs.
+     * The started gets that can wait until there is memory for their result. They read their keys
+     * in request order, which is also the order in which results are sent. Otherwise a later get
+     * could take the memory that an earlier get needs, and neither result could be sent.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -148,8 +147,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         int left = batch.getOperationsCount();
         for (PipelineOperation operation : batch.getOperationsList()) {
             int bytes = operation.getSerializedSize() + CallMeter.OPERATION_BYTES;
-            // Count the memory of the parsed batch as part of the batch's last operation. The
-            // memory then stays counted until the whole batch is answered.
+            // Charge the parsed batch's memory to the last operation, so that the memory stays
+            // counted until the whole batch is answered.
             if (--left == 0) bytes += meter.parsedBytes();
             addPendingBytes(bytes);
             unchecked.add(new Unchecked(operation, bytes));
@@ -295,10 +294,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the replica is fresh enough for a get's consistency level, so that the get can
-     * read its key. If {@link PipelineGet#mayBeHeld} is true, the read also waits for two things:
-     * memory for its result, and the earlier gets of that kind. Reading in request order ensures
-     * that none of these gets sees an older state than the get before it.
+     * Reads a get's key, now or later. Called once the replica is fresh enough for the get's
+     * consistency level.
+     *
+     * <p>A bounded-staleness get or a get at a past revision reads at once. All other gets wait
+     * until there is memory for their result. They read in request order, so that none of them sees
+     * an older state than the previous one.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;

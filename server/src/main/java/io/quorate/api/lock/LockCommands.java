@@ -82,10 +82,9 @@ final class LockCommands {
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
-        // Delete the key only if it is a queue entry: a key attached to the lease whose id is in
-        // its name. If the name has no lease id, the transaction must fail. So compare the key's
-        // create revision with 0, which contradicts the compare below with the fencing token's
-        // revision (always at least 1).
+        // Delete the key only if it is a queue entry, that is, attached to the lease whose id is in
+        // its name. A name without a lease id is never an entry. For such a name, make the
+        // transaction fail: require a create revision of 0 here, and of at least 1 below.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
         if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
@@ -112,19 +111,19 @@ final class LockCommands {
         long lease = LockQueue.lease(place.key()).orElse(0);
         if (lease == 0) throw GrpcErrors.invalid("the fence's key belongs to no candidate");
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // A user who has only the permission to lock must not be able to overwrite an ordinary key
-        // whose name looks like that of a queue entry. So require what marks a real entry: the key
-        // is attached to the lease whose id is in its name.
+        // Write the key only if it is a real queue entry, that is, attached to the lease whose id
+        // is in its name. Otherwise a user who is only permitted to lock could overwrite an
+        // ordinary key whose name looks like an entry's.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
     }
 
     /**
-     * Checks the outcome of a proclaim, the command that changes an election leader's value. Its
-     * transaction fails if the leader's key is no longer attached to the leader's lease, which
-     * means that the leader has left the election. This method turns that failure into a "stale
-     * fencing token" error, as for a deleted key. Any other outcome is returned unchanged.
+     * Returns a "stale fencing token" error if the transaction of a {@link #proclaim} command
+     * failed, and otherwise returns {@code outcome}. That command changes an election leader's
+     * value. It fails if the leader's key is no longer attached to the leader's lease. The leader
+     * has then left the election, just as if its key had been deleted.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

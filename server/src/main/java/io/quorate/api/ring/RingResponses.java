@@ -90,9 +90,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for a delete, with a receipt that lists the replicas that took part. If
-     * the key held a counter or a set, the receipt's {@code values} field tells whether any of its
-     * content remains after the delete: 1 if so, and 0 if not.
+     * The response header for a delete. Its receipt lists the replicas that took part. For a
+     * counter or a set, the receipt's {@code values} field is 1 if part of the counter or set
+     * survived the delete, and otherwise 0.
      */
     ResponseHeader ofDelete(RingRequestOptions options, RingReply.Done done) {
         var receipt = receipt(done.receipt()).toBuilder();
@@ -146,8 +146,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
                         .addAllReplicas(names(write.replicas()))
                         .addAllHints(names(write.hints()))
                         .addWrites(ring.ring().get().name(write.dot()));
-        // Omit the causal context for counters and sets. If a client passed that context to a
-        // delete, the delete would remove only part of the counter or set.
+        // For a counter or a set, do not return the causal context (the token that identifies the
+        // writes a client has seen). A delete with that context would remove only part of the
+        // counter or set.
         if (!holdsDataType())
             receipt.setContext(Payloads.toWire(write.context())).setValues(write.siblings());
         return receipt.build();

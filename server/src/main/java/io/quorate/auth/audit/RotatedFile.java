@@ -61,8 +61,8 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // Keep the inode that was read before opening the file. If the file was rotated during the
-        // open, the next append sees a different inode and reopens the path.
+        // Remember the inode that the path had before the file was opened. If the file was rotated
+        // in between, the next append sees a different inode and reopens the path.
         identity = before;
         return opened;
     }

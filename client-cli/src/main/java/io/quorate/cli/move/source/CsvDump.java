@@ -84,8 +84,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // No row starts at the line that was detected as the header. So that line is
-                    // inside a quoted multi-line cell, and might not be the real header.
+                    // The line that was taken for the header lies inside a quoted multi-line cell,
+                    // so it might not be the real header.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }

@@ -26,10 +26,10 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
      * Plans the changes that must come before the group's next replica move:
      *
      * <ul>
-     *   <li>Cancel a move that cannot finish.
-     *   <li>Start a switchover, if the replicas in the primary site (data center) are due to take
-     *       over as the group's voters.
-     *   <li>Cancel a switchover that cannot finish.
+     *   <li>Cancels a move that cannot finish.
+     *   <li>Starts a switchover (a change of which replicas vote), if learners in the primary data
+     *       center should become voters.
+     *   <li>Cancels a switchover that cannot finish.
      * </ul>
      *
      * @return true if a new move can begin: no such change is needed, and no move is running
@@ -70,9 +70,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Whether the group is stuck promoting a replica in this site (data center) to voter, because
-     * that replica's node has been down too long. The promotion waits for the replica to catch up,
-     * and until then the group can neither finish nor cancel a replica move.
+     * Whether the group is stuck waiting for a dead or stalled node in this site (data center),
+     * because the node's replica is being promoted to voter. The promotion needs that replica to
+     * catch up. Until then, the group can neither finish nor cancel a replica move.
      */
     private boolean waitsForLostVoter(SortedSet<NodeId> voting) {
         SortedSet<NodeId> awaited = set.voters();
@@ -117,9 +117,8 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
         if (plan.isPaused()) return Optional.of(SitePlan.PAUSED);
         if (!cluster.groups().containsKey(group))
             return Optional.of("the group has no leader, or is divided: see 'kvctl digest'");
-        // Do not remove a surplus replica while a switchover (the transfer of the group's votes to
-        // another data center) is demoting that replica from voter to learner. If the switchover is
-        // cancelled, the group needs the replica's vote.
+        // Do not remove a surplus replica while it is being demoted from voter to learner. The
+        // demotion could still be cancelled, and the group would then need that replica's vote.
         if (move.reason() == Reason.COPIES
                 && move.from()
                         .flatMap(set::replicaOn)
