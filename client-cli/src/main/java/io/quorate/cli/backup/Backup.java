@@ -57,9 +57,10 @@ final class Backup {
     }
 
     /**
-     * The longest pause of cross-group transactions in the first, second and third attempt to
-     * snapshot all groups. An attempt needs the pause to last until each member has flushed its
-     * store for the snapshot. Members hash the snapshot's files afterwards, which needs no pause.
+     * How long cross-group transactions are paused, at most, in the first, second and third attempt
+     * to snapshot all groups. An attempt succeeds only if the pause lasts until each member has
+     * flushed its store for the snapshot. The pause need not cover the hashing of the snapshot's
+     * files, which comes later.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -173,10 +174,10 @@ final class Backup {
     }
 
     /**
-     * Returns the snapshot that was taken of a group earlier in this backup; empty if the group was
-     * deleted. If the member that took the snapshot no longer holds it, takes a replacement. Throws
-     * if the replacement contains different cross-group transactions, because it might then
-     * disagree with the other groups' snapshots.
+     * Returns the group's snapshot from earlier in this backup; empty if the group was deleted. If
+     * the member that took the snapshot no longer holds it, this method takes a new snapshot. It
+     * throws if the old and new snapshots differ in their cross-group transactions, because the new
+     * snapshot might then disagree with those of the other groups.
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -227,10 +228,10 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // Stop retrying if the partial transactions are in the cluster's own data, where a
-            // disaster recovery can leave a transaction applied in only some of its groups. That is
-            // the case if no transaction was open, and the snapshots still disagree exactly as they
-            // did in the previous attempt.
+            // A disaster recovery can leave a transaction applied in only some of its groups. The
+            // cluster's own data then disagrees, so retrying cannot help. Assume this case if no
+            // transaction was open, and the snapshots disagree exactly as they did in the previous
+            // attempt.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;

@@ -100,10 +100,10 @@ final class BackupRestoreCommand extends BackupCheckCommand {
      * Computes the default for {@code --revision-floor}, which tells kvd the highest revision that
      * clients may have seen.
      *
-     * <p>Each restore begins a new timeline of the cluster's data, and another timeline may have
-     * reached higher revisions than the backup that is being restored. So the default is the
-     * highest revision among the backups of other timelines in the same backup store. The result is
-     * empty if none of those backups is ahead of the backup that is being restored.
+     * <p>Each restore begins a new timeline of the cluster's data. Clients of another timeline may
+     * have seen higher revisions than the chosen backup has. So this method looks at the backups of
+     * other timelines in the same backup store, and returns their highest revision. Empty if none
+     * of those backups is ahead of the chosen backup.
      */
     private static OptionalLong floorOfOthers(Source source) {
         if (!(source instanceof Source.Stored(_, Entry backup, List<Entry> listed)))

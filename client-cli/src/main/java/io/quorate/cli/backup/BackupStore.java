@@ -275,7 +275,8 @@ final class BackupStore implements AutoCloseable {
 
     /**
      * Deletes the given backups, complete or not, and returns the names of those that were
-     * complete. The entries must come from the latest call of {@link #list}.
+     * complete. The entries must come from the latest listing ({@link #list} or {@link
+     * #listWithRemains}).
      *
      * <p>Each backup's checksum file is deleted first, so that a partly deleted backup does not
      * count as complete. The manifest is deleted last.

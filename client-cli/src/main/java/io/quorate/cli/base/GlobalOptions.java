@@ -305,9 +305,9 @@ public final class GlobalOptions {
     /**
      * The timeout, keyspace and consistency level of a command's requests.
      *
-     * @param used the shared options that this command supports. An unsupported consistency option,
-     *     such as {@code --revision}, is ignored, because its value can come from an environment
-     *     variable that is meant for other commands
+     * @param used the shared options that this command supports. A consistency option that is not
+     *     in this set, such as {@code --revision}, is ignored, because its value can come from an
+     *     environment variable that is meant for other commands
      * @throws IllegalArgumentException if the options are invalid
      */
     RequestOptions requestOptions(Set<SharedOption> used) {

@@ -37,8 +37,9 @@ sealed interface Action {
 
     /**
      * Tells the operator to save the list of the step's remaining actions, and to finish them all
-     * even after an interruption. These actions import a keyspace's exported keys again. The doctor
-     * will not advise them a second time, because the cluster looks healthy without those keys.
+     * even after an interruption. Those actions refill an emptied or deleted keyspace from an
+     * export or a backup. The doctor will not advise them again, because the cluster looks healthy
+     * without the missing keys.
      */
     record MustFinish() implements Action {}
 

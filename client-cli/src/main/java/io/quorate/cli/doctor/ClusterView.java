@@ -158,9 +158,9 @@ final class ClusterView {
     }
 
     /**
-     * Whether the node with the most up-to-date member list has any log entry in the metadata group
-     * (group 1), which stores that list. With an empty log, the node knows only the members that
-     * the cluster was first started with.
+     * Whether the log of the metadata group (group 1) has any entry on the node with the newest
+     * member list. That group stores the member list, so a node with an empty log knows only the
+     * cluster's initial members.
      */
     boolean hasLog() {
         return !groups.isEmpty() && census.reference().getGroups(0).getLastIndex() > 0;
@@ -202,7 +202,8 @@ final class ClusterView {
     }
 
     /**
-     * The sorted names of the keyspaces in some consensus groups and rings (leaderless keyspaces).
+     * The sorted names of the keyspaces that the given consensus groups and rings store. A ring is
+     * the replica set of one quorum (leaderless) keyspace.
      */
     static List<String> keyspaces(Collection<GroupState> groups, Collection<RingState> rings) {
         return Stream.concat(

@@ -105,9 +105,9 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // Accept a report on a node that the cluster does not know, if all disks seem to have been
-        // wiped: neither the cluster nor that node has any log entries. A wiped cluster knows only
-        // its initial members, and has forgotten those that were added later.
+        // A cluster whose disks were all wiped knows only its initial members, and has forgotten
+        // those that were added later. So accept an --inspected report even on an unknown node, if
+        // neither the cluster nor that node has any log entries.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

@@ -54,8 +54,10 @@ final class TenantOptions {
     }
 
     /**
-     * The error message for an {@code --owner} user who already owns another keyspace, {@code
-     * home}, with advice on what to do instead.
+     * The error message, with advice, for when the user named by {@code --owner} already owns
+     * another keyspace.
+     *
+     * @param home the keyspace that the user already owns
      */
     String whyOwnerStays(String home, String keyspace) {
         return ("%1$s is at home in the keyspace %2$s, and its clients would no longer see"

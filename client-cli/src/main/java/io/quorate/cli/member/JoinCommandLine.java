@@ -27,9 +27,10 @@ final class JoinCommandLine {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The site (data center) name of a node started without {@code --site}. A cluster that has only
-     * this site is treated as using no sites. Such a cluster still reports the name after disaster
-     * recovery with {@code kvd --sole-survivor}.
+     * The site (data center) name of a node started without {@code --site}. If this is a cluster's
+     * only site, kvctl treats the cluster as having no sites. The case arises after disaster
+     * recovery with {@code kvd --sole-survivor}, when even a cluster without sites reports this
+     * name.
      */
     private static final String DEFAULT_SITE = "default";
 
@@ -67,8 +68,9 @@ final class JoinCommandLine {
     }
 
     /**
-     * Chooses a new node's client port, at the same distance from its peer port as on an existing
-     * member. If a member on the same host already uses the chosen port, takes the next free port.
+     * Chooses a new node's client port: its peer port plus the offset between those two ports on an
+     * existing member. If a member on the same host already uses that port, takes the next free
+     * port.
      */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =

@@ -92,8 +92,8 @@ public final class EtcdMethods {
 
     /**
      * Whether this method must work even if the call's keyspace cannot be determined. Clients call
-     * these methods before they sign in, when the user, and so the user's default keyspace, is
-     * still unknown.
+     * such methods before they sign in, so the node cannot look up their user's default keyspace
+     * yet.
      */
     static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
         return BEFORE_SIGN_IN.contains(method.getBareMethodName());
@@ -135,8 +135,8 @@ public final class EtcdMethods {
     }
 
     /**
-     * The {@link MethodSpec} that the dispatcher needs to run a method: either a method of
-     * Quorate's API, or an etcd method that is forwarded.
+     * The {@link MethodSpec} that tells the dispatcher how to run {@code method}. The method must
+     * belong to Quorate's API, or be an etcd method that nodes forward to each other.
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     static <Q> MethodSpec<Q> spec(MethodDescriptor<Q, ?> method) {
@@ -152,9 +152,9 @@ public final class EtcdMethods {
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
-        // Two more kinds of method count as read-only. Streams (watches, lease renewals) do,
-        // because clients resume a broken stream by themselves. The methods for hashes, alarms and
-        // defragmentation do, because they change nothing in Quorate.
+        // Streams (watches, lease renewals) also count as read-only, because clients resume a
+        // broken stream by themselves. So do the methods for hashes, alarms and defragmentation,
+        // because they change nothing in Quorate.
         boolean isRead =
                 isReadOnly(method)
                         || !method.getType().serverSendsOneMessage()

@@ -55,7 +55,7 @@ public record ServedRing(
 
     /**
      * Whether the key and byte counts of this node's replica can be reported as the keyspace's
-     * size. A new replica's counts cannot, because it has not fetched all keys yet.
+     * size. False for a new replica that has not fetched all keys yet.
      */
     public boolean knowsSize() {
         RingStatus now = status.get();
