@@ -46,15 +46,14 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * The caller lacks a permission according to this node's copy of the permissions, but the
-         * request goes ahead, and a later check decides. This node first catches up with the
-         * leader, in case the permission was just granted.
+         * The caller seems to lack a permission, but a later check will decide. This node catches
+         * up with the leader, in case the permission was just granted, and then passes the request
+         * on.
          *
          * <p>Two kinds of request get this verdict:
          *
          * <ul>
-         *   <li>A batch in the streaming Pipeline RPC, whose operations are later checked one by
-         *       one.
+         *   <li>A batch in the streaming Pipeline RPC. Its operations are later checked one by one.
          *   <li>An exactly-once write. It could be the retry of a write that was applied while the
          *       caller still had the permission, and only the state machine can tell.
          * </ul>
@@ -116,8 +115,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Reads the call's credential, and returns true, if that needs no waiting. If this method
-     * returns false, call {@link #authenticate} instead.
+     * Tries to read the call's credential without waiting. Returns false if waiting is needed; then
+     * call {@link #authenticate} instead.
      */
     public boolean authenticateAtOnce(Metadata headers) {
         if (port != Port.CLIENTS || policy == AccessPolicy.ACCESS_OPEN) return true;
@@ -127,9 +126,9 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Whether this node must catch up with the leader before it reads the call's credential. A node
-     * that has not caught up since it started might not know that authentication is on, and would
-     * then ignore the call's authorization header. False if the call has no such header.
+     * Whether the call has an authorization header, and this node has not caught up with the leader
+     * since it started. The node must then catch up before it reads the credential. Otherwise it
+     * might not know that authentication is on, and would ignore the header.
      */
     private boolean mayMissUsers(Metadata headers) {
         return !node.sync().hasCaughtUp() && headers.containsKey(AuthorizationHeader.KEY);
@@ -175,13 +174,12 @@ public final class CallAuthorizer {
 
     /**
      * Delays an UNAUTHENTICATED error until this node has fetched the latest users from the leader,
-     * so that the client's retry can succeed. Only a caller identified by an API key or a
-     * certificate needs this delay. {@code then} sends the error. Thread-safe.
+     * so that the client's retry can succeed. {@code then} sends the error. Thread-safe.
      *
-     * <p>Such a caller can be refused by mistake. When this node forwards a call, it attaches a
-     * counter of the user's sign-outs (the "generation"), and the receiving member refuses an
-     * outdated count. An API key or certificate is still valid after a sign-out, so the retry
-     * succeeds as soon as this node knows the new count.
+     * <p>The error can be caused by stale data on this node. A forwarded call carries the number of
+     * times that its user has signed out, and the receiving member refuses the call if that number
+     * is outdated. Only callers with an API key or a certificate get the delay, because those
+     * credentials stay valid after a sign-out.
      */
     public void prepareRetry(Runnable then) {
         boolean outlastsSignOut =
@@ -290,9 +288,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // The "open" flag turns authentication on with the root role granted to anonymous callers,
-        // who then create the first users. That cannot work on a node that is configured to reject
-        // anonymous callers: everybody would be locked out. So such a node refuses the flag.
+        // Refuse the "open" flag if this node is configured to reject anonymous callers. The flag
+        // turns authentication on and gives anonymous callers the root role, so that they can
+        // create the first users. On such a node, nobody could then get in.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());

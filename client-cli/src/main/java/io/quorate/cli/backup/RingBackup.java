@@ -43,8 +43,8 @@ final class RingBackup {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The shortened timeout for reading from all replicas, used when one of them has just failed to
-     * report its status. That replica is probably down, so a long wait would be wasted.
+     * The timeout for a read from all replicas when one replica has just failed to report its
+     * status. That replica is probably down, so the timeout is short.
      */
     private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 
@@ -151,8 +151,8 @@ final class RingBackup {
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         Optional<Token> ofAll = readAll(ring.replicas().size(), forAll);
         // If reading all replicas failed, read just enough of them to overlap every write quorum.
-        // That is unsafe while the keyspace's quorums or replicas are being changed, because a
-        // write made under the old settings could be on none of the replicas that are read.
+        // Skip this fallback while the keyspace's quorums or replicas are being changed: the
+        // smaller read could miss a write that was made under the old settings.
         if (ofAll.isPresent() || ring.target().isPresent()) return ofAll;
         return readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout);
     }

@@ -41,8 +41,9 @@ final class TxnPause implements AutoCloseable {
     private boolean isDrained = true;
 
     /**
-     * Pauses the groups, and waits until their open transactions are complete. The pause expires
-     * {@code duration} after this constructor returns.
+     * Stops the groups from starting cross-group transactions, and waits up to {@link
+     * #DRAIN_TIMEOUT} for the open ones to finish. The pause expires {@code duration} after this
+     * constructor returns.
      */
     TxnPause(KvClient client, Set<Integer> groups, Duration duration) {
         this.transactions =

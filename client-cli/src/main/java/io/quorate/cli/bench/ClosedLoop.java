@@ -8,9 +8,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a fixed number of requests outstanding: as soon as one ends, the next begins. Except for
- * {@link #soFar} and {@link #stop}, everything runs on the thread of the {@code Target}, which
- * sends the requests. So a request needs no thread switch and allocates no object.
+ * Keeps a fixed number of requests outstanding: as soon as one ends, the next begins. The {@link
+ * Target} sends the requests, and all methods except {@link #soFar} and {@link #stop} run on the
+ * target's thread. A request therefore needs no thread switch and allocates no object.
  */
 public final class ClosedLoop {
 

@@ -17,8 +17,8 @@ record Loss(String keyspace, Extent extent, long changes, boolean isOfPartitions
     static final String EVERY_KEYSPACE = "*";
 
     /**
-     * The loss of any writes that the surviving replicas lack, in all keyspaces, including
-     * keyspaces that the survivors have never heard of.
+     * A loss that affects every keyspace: any writes that the surviving replicas lack. It also
+     * covers keyspaces that are unknown to those replicas.
      */
     static final Loss IN_EVERY_KEYSPACE = new Loss(EVERY_KEYSPACE, Extent.UNREPLICATED, 0, false);
 
@@ -27,8 +27,8 @@ record Loss(String keyspace, Extent extent, long changes, boolean isOfPartitions
         /** Any writes that the surviving replicas have not received. There may be none. */
         UNREPLICATED,
         /**
-         * Changes that are known to exist on a reachable member or in a backup, but that are lost
-         * if the operator takes the doctor's step.
+         * Changes that a reachable member or a backup is known to have. The step that the doctor
+         * proposes would lose them.
          */
         KNOWN,
         /** All keys. */

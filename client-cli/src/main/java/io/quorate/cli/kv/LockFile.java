@@ -78,8 +78,9 @@ record LockFile(Path path, FileChannel channel) implements AutoCloseable {
     }
 
     /**
-     * Tries to lock the file, and returns whether that worked. If the file system has no locks,
-     * this always returns true, so concurrent processes may overwrite each other's writes.
+     * Tries to lock the file, and returns whether that worked. Always returns true if the file
+     * system does not support locks. Concurrent processes then risk overwriting each other's
+     * writes.
      */
     private static boolean isLocked(FileChannel channel) {
         try {

@@ -17,8 +17,9 @@ final class ByteExactCommandLine {
     private static final String CHARSET_PROPERTY = "native.encoding";
 
     /**
-     * A shell script that decodes each argument from octal escapes, and execs the command. It
-     * appends an x to each argument while decoding, so that sh does not drop trailing newlines.
+     * A shell script that decodes each argument from octal escapes, and execs the command. Command
+     * substitution in sh drops trailing newlines. To keep them, the script appends an x to each
+     * argument before decoding, and removes the x afterwards.
      */
     private static final String SCRIPT =
             "for QUORATE_WORD do shift; QUORATE_WORD=$(printf %bx \"$QUORATE_WORD\");"

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks in an import's dry run whether all keys fit the keyspace's limits. The check keeps every
- * key's size in memory, so that an overwritten key is not counted twice. Because that is costly,
- * the check runs only if a cheap overestimate ({@link #isNeeded}) exceeds a limit.
+ * Checks, during the dry run of an import, whether all keys fit the keyspace's limits. The check is
+ * costly: it keeps every key's size in memory, to avoid counting an overwritten key twice. So it
+ * runs only if a cheap overestimate ({@link #isNeeded}) exceeds a limit.
  */
 final class CapacityCheck {
 

@@ -102,10 +102,10 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // Choose the exit code for a command that failed without changing any key. The failed
-            // request can still report an unknown outcome: a read of a lease's TTL goes through the
-            // consensus log, like a write. Use UNREACHABLE for such a request, because
-            // OUTCOME_UNKNOWN would tell the user that keys may have changed.
+            // Even a read can have an unknown outcome: reading a lease's TTL goes through the
+            // consensus log, like a write. The exit code chosen here is for a command that changed
+            // no key. So use UNREACHABLE, because OUTCOME_UNKNOWN would say that keys may have
+            // changed.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

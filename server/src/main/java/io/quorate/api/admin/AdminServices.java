@@ -123,8 +123,8 @@ public final class AdminServices {
     }
 
     /**
-     * The members, each with the address at which clients reach it. If {@code keyspace} is given,
-     * the address is that of the member's etcd port that serves only this keyspace.
+     * The members and their client addresses. A keyspace can have its own etcd port; if {@code
+     * keyspace} is given, the addresses use that port.
      */
     public List<io.quorate.v1.Member> clientAddresses(Optional<String> keyspace) {
         return status.clientAddresses(keyspace);

@@ -46,8 +46,8 @@ public final class EtcdApi {
     /**
      * The cluster membership, and this node's status in it, as the etcd API needs them.
      *
-     * @param members lists the members with their client addresses. If its argument names a
-     *     keyspace, each address is instead that of the member's etcd port for only that keyspace
+     * @param members lists the members with their client addresses. A keyspace can have its own
+     *     etcd port; if the argument names a keyspace, the addresses use that port
      * @param isFenced whether this node's site (data center) has stopped serving, because a standby
      *     site has taken over as the primary, or could be about to
      * @param isExcluded whether this node was removed from the cluster, or has lost its disk
@@ -212,9 +212,9 @@ public final class EtcdApi {
     }
 
     /**
-     * Handles a failed lookup of the caller's keyspace, for the methods that touch no keys:
-     * Authenticate, AuthStatus and MemberList. The default keyspace serves the call instead. Only a
-     * MemberList call for a keyspace that does not exist fails.
+     * Falls back to the default keyspace when the caller's keyspace cannot be looked up. Used for
+     * the methods that touch no keys: Authenticate, AuthStatus and MemberList. There is one
+     * exception: MemberList fails if the keyspace does not exist.
      */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
@@ -264,13 +264,12 @@ public final class EtcdApi {
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // A member that has lost its leader refuses sign-ins, so that the client signs in at
-        // another member. etcd's Go client signs in before each new stream, and would otherwise get
-        // an auth token that the other members might not recognize.
+        // Refuse sign-ins if the group that stores the users has lost its leader, so that the
+        // client signs in at another member. etcd's Go client signs in before each new stream, and
+        // other members might not recognize an auth token from this member.
         //
-        // Sign-ins stay allowed if any user has a default keyspace of their own (a "home"). The
-        // missing leader is that of the consensus group that stores the users. A home keyspace can
-        // be in another group that still works, and its user must be able to reach it.
+        // Still allow sign-ins if any user has a default keyspace of their own (a "home"). That
+        // keyspace can be in another group that still works, and its user must sign in to reach it.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

@@ -13,9 +13,9 @@ import io.quorate.v1.KvGrpc;
 
 /**
  * Reads the current value of one key for an etcd client. This is the most frequent call, so it has
- * a fast path: the first attempt goes straight to the dispatcher, without allocating a {@code
- * LocalCall} or a future. If that attempt fails, {@link EtcdCall} retries the read in the ordinary
- * way. Runs on the event loop.
+ * a fast path: the first attempt calls Quorate's own Get method directly, without allocating a
+ * {@code LocalCall} or a future. If that attempt fails, {@link EtcdCall} retries the read in the
+ * ordinary way. Runs on the event loop.
  */
 final class EtcdGet extends ServerCall<GetRequest, GetResponse> {
 

@@ -66,9 +66,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // Keep reading pages until they hold at least two keys; a page can hold just one. The next
-        // delete stops before the last key that was read, so with only one key it would remove
-        // nothing.
+        // Read until the pages hold at least two keys in total. The last key read becomes the
+        // exclusive end of the next delete, so a single key would leave nothing to delete.
         Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
                 call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)
@@ -81,9 +80,9 @@ final class LargeDelete {
     }
 
     /**
-     * The exclusive end of the next part of the range to delete: the last key that was just read
-     * into {@code pages}. If the keys read are all that remain, and fit in one delete, returns the
-     * end of the whole range instead.
+     * Returns the exclusive end key for the next partial delete. Normally this is the last key in
+     * {@code pages}. If the pages hold all remaining keys, and those fit in one delete, it is the
+     * end of the whole range.
      */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();

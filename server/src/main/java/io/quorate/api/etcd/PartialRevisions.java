@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
  *   <li>The watch that has been buffering longest continues, so that it can finish its revision and
  *       free its buffer. This watch continues even if its client is not reading, because a separate
  *       limit covers the memory of unread responses.
- *   <li>If the watches of one consensus group have buffered little, they continue until the node as
- *       a whole has buffered twice the limit.
+ *   <li>Each consensus group is guaranteed a small share of the limit. A group's watches continue
+ *       while the group is within its share, unless the whole node exceeds twice the limit.
  * </ul>
  */
 final class PartialRevisions {

@@ -30,16 +30,15 @@ import java.util.function.LongSupplier;
 final class RenewalStreams {
 
     /**
-     * How often open streams are checked. Even a new stream is closed only at the next check, which
-     * rate-limits clients that reconnect immediately.
+     * How often open streams are checked. This class closes a stream only at a check, even if the
+     * stream has just opened. That delay slows down clients that reconnect immediately.
      */
     static final long CHECK_MILLIS = 50;
 
     /**
      * The fraction of a lease's TTL for which a renewal may go unanswered before the stream is
-     * closed. The lease must still have time left for a renewal at another member. A third of the
-     * TTL has already passed when a client sends a renewal, and the client needs up to a second
-     * more to react and open a new stream.
+     * closed. The value leaves the client time to renew at another member. A client sends its
+     * renewal after a third of the TTL, and needs up to a second to switch to a new stream.
      */
     private static final double UNANSWERED_SHARE_MAX = 0.4;
 

@@ -133,8 +133,9 @@ public final class HttpGateway {
     }
 
     /**
-     * Installs the gRPC server's handlers only once a connection is known to speak HTTP/2. So an
-     * HTTP/1.1 connection does not pay for the memory of a gRPC connection.
+     * Installs the handlers for a connection's protocol once that protocol is known. The gRPC
+     * server's handlers are held back until then, so that an HTTP/1.1 connection does not use the
+     * memory of a gRPC connection.
      */
     private final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
 

@@ -7,12 +7,12 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AuditLog {
 
     /**
-     * The most heap that operations can use while they wait to be written to the audit log.
-     * Operations beyond the limit are not logged, and are counted as lost audit lines.
+     * The heap limit for operations that wait to be written to the audit log. Operations beyond the
+     * limit are not logged, and are counted as lost audit lines.
      *
-     * <p>The limit applies to the streaming {@code Pipeline} RPC, which carries batches of
-     * operations. An operation is logged only when its result arrives. A follower that forwards the
-     * stream can receive many operations before the first result.
+     * <p>Operations wait because each is logged only when its result arrives. They can pile up on a
+     * follower that forwards the streaming {@code Pipeline} RPC, because the client can send many
+     * batches of operations before the first result.
      */
     private static final long PENDING_BYTES_MAX = 16 << 20;
 

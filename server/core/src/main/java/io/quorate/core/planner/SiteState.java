@@ -77,10 +77,11 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
     }
 
     /**
-     * The voters that a group should have next, in order to move its voting into this site.
-     * Learners in this site become voters, and voters in other sites are demoted. Empty if nothing
-     * would change, or if too few voters would remain: fewer than now, and also fewer than the
-     * group's replication factor.
+     * The next voter set of a group whose voters are moving to this site. It drops the voters in
+     * other sites, and promotes this site's live learners, up to the replication factor.
+     *
+     * <p>Empty if nothing would change, or if the new set would be too small. The minimum size is
+     * the current number of voters or the replication factor, whichever is smaller.
      */
     Optional<SortedSet<NodeId>> nextVoters(ReplicaSet set) {
         SortedSet<NodeId> voters = set.voters();
