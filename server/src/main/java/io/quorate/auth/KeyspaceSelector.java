@@ -33,8 +33,10 @@ public final class KeyspaceSelector {
      * Selects the call's keyspace. Calls back at once, unless this node must first fetch the latest
      * users and keyspaces from the leader.
      *
-     * @param named the keyspace given by the call's port or header, if any
-     * @param then gets an empty result if no keyspace is named and the user has no home keyspace
+     * @param named the keyspace name from the call's header, or the keyspace configured for the
+     *     port that received the call; empty if there is neither
+     * @param then receives the selected keyspace. The result is empty if {@code named} is empty and
+     *     the user has no default ("home") keyspace of their own
      */
     public void select(
             Optional<String> named,
@@ -70,9 +72,9 @@ public final class KeyspaceSelector {
     }
 
     /**
-     * The error for a keyspace that could not be selected. A named keyspace is reported as "not
-     * found" only to a user who may see all keyspaces. Other users get an access error, so they
-     * cannot probe for names.
+     * The error for a keyspace that could not be selected. If the call names a keyspace that does
+     * not exist, only a user who may see all keyspaces gets "not found". Other users get an access
+     * error, so that they cannot find out which names exist.
      */
     private StatusRuntimeException whyNot(Optional<String> named) {
         if (named.isEmpty())

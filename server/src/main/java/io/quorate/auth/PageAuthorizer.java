@@ -38,9 +38,9 @@ public record PageAuthorizer(AccessControl node, Executor loop) {
     }
 
     /**
-     * Requires a signed-in user, by the same rule as the Status RPC. That rule lets the web console
-     * open even on a node that has had no leader for a long time. Such a node refuses most other
-     * calls, because its copy of the permissions could be outdated.
+     * Requires a signed-in user, as the Status RPC does. A node that has long been without a leader
+     * refuses most calls, because its copy of the permissions could be outdated. This check is
+     * exempt from that rule, so that the web console still opens on such a node.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);

@@ -128,9 +128,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
      * Whether the user may call {@code SkipRevisions}, which raises a consensus group's revision.
      * That requires write permission on at least one key.
      *
-     * <p>A tenant must not do this in group 1, the group that stores the default keyspace, because
-     * that keyspace's revision would rise too. A tenant here is a user who has a keyspace of their
-     * own (a "home"), and no access to the default keyspace.
+     * <p>Tenants are users who have their own ("home") keyspace and no access to the default
+     * keyspace. They are refused in the group that stores the default keyspace (group 1), because
+     * the call would raise that keyspace's revision too.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -146,9 +146,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read is made for a backup of a quorum (leaderless) keyspace, by a user who has
-     * the backup permission. The backup reads keys to find a replica that has all writes. Such a
-     * read needs no read permission, because the backup reveals all keys anyway.
+     * Whether a user with the backup permission is making this read to back up a quorum
+     * (leaderless) keyspace. The backup uses such reads to find a replica that has all writes. They
+     * need no read permission, because the backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);

@@ -56,8 +56,10 @@ public final class RightsSync {
     private volatile boolean isTooStale;
 
     /**
-     * @param firstGroup posts to the local replica that is to catch up. Despite the name, the
-     *     replica can belong to any consensus group
+     * Creates the object that brings one local replica up to date.
+     *
+     * @param firstGroup sends requests to that replica. Despite the parameter's name, the replica
+     *     can belong to any consensus group
      * @param staleMax how long the node keeps trusting its copy of the users and rights while the
      *     group has no leader; empty for no limit
      */

@@ -16,11 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Saves a backup whenever the cluster's newest backup is {@code interval} old. The backup's age is
- * read from the destination, so restarting this process neither skips nor repeats a backup.
- *
- * <p>Only backups of the cluster's current timeline count. A restore, for example, starts a new
- * timeline.
+ * Saves a backup whenever the cluster's newest backup reaches the age {@code interval}. That age is
+ * read from the backup storage, so restarting this process neither skips nor repeats a backup.
+ * Backups from before the cluster was last restored or wiped do not count.
  */
 record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metrics) {
 
@@ -71,9 +69,9 @@ record BackupSchedule(Subcommand command, Duration interval, BackupMetrics metri
      * The time until the next backup is due. Ignores backups dated in the future, since one wrong
      * clock would otherwise stop all backups until that date.
      *
-     * <p>A stored backup is recognized as this cluster's by a timeline id, which changes when the
-     * cluster is restored or wiped. If the cluster has no such id yet, the interval counts from the
-     * last backup that this process saved.
+     * <p>Counts from the newest backup that has the cluster's current timeline id (an id that
+     * changes when the cluster is restored or wiped). If the cluster has no such id yet, counts
+     * from the last backup that this process saved.
      */
     private Duration timeUntilDue(Retention found, Optional<Entry> saved) {
         metrics.setForeign(found.foreign().size());

@@ -96,9 +96,9 @@ final class GroupSnapshots implements AutoCloseable {
      * Finds the pairs of consensus groups whose snapshots disagree about the transactions that span
      * both groups.
      *
-     * <p>Two kinds of group have no snapshot. A deleted group is ignored. A group that was created
-     * after the snapshot of the cluster's metadata was taken is not ignored: the backup lacks that
-     * group's part of every transaction, so any transaction with that group is a disagreement.
+     * <p>A group has no snapshot if it was created after the backup took its snapshot of the
+     * cluster's metadata. Any transaction with such a group counts as a disagreement, because the
+     * backup lacks that group's part. Transactions with a deleted group are ignored.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();

@@ -87,8 +87,9 @@ record TrialRestore(
     }
 
     /**
-     * Returns the error to report when kvd is not installed. Checks the backup's hashes first,
-     * which is all that kvctl can verify by itself.
+     * Returns the error to report when kvd is not installed. Without kvd, kvctl can verify only the
+     * backup's hashes. The error reports a corrupt backup if a hash is wrong, and otherwise reports
+     * that kvd is missing.
      */
     private static BackupError withoutKvd(String name, Path backup, Path kvd) throws IOException {
         Path first = BackupFrame.firstFile(backup);

@@ -40,9 +40,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * The ids of the available replicas whose reported state passes the given test, including
-     * replicas that are being moved to other nodes. A replica is available if its node answered
-     * {@code kvctl doctor} and still takes part in replication.
+     * The ids of the available replicas whose reported state passes the given test. A replica is
+     * available if its node answered {@code kvctl doctor} and still takes part in replication.
+     * Replicas that are leaving the keyspace's replica set are tested too.
      */
     List<String> where(Predicate<RingReplicaFacts> holds) {
         return holders().stream()
@@ -81,10 +81,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the keyspace has to wait for an old replica to come back. An old replica is one that
-     * is being moved away from its node. True if an old replica is unavailable, and no available
-     * replica still has every write that it acknowledged. The old replica may then hold the only
-     * complete copy of the keys.
+     * Whether the keyspace must wait for an unavailable replica that was leaving the replica set.
+     * The wait is needed if none of the available replicas still has every write that it
+     * acknowledged. The leaving replica might then hold the only complete copy of the keys.
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()

@@ -117,8 +117,9 @@ final class RevisionImport {
     }
 
     /**
-     * Throws unless etcd's keys can be imported with their revisions: the keyspace must have a
-     * consensus group of its own, and be empty or have an unfinished import or restore.
+     * Checks that the keyspace can import etcd's keys with their revisions, and throws if not. The
+     * keyspace must have its own consensus group. It must also be empty, unless an import or
+     * restore into it is unfinished.
      */
     static void checkFits(KeyspaceState state) {
         Keyspace keyspace = state.keyspace();
@@ -232,9 +233,9 @@ final class RevisionImport {
             if (!isEqual) {
                 Comparison comparison = load.compare(etcd.keys(last));
                 isEqual = comparison.differences() == 0;
-                // The copy was compared with etcd's revision 'last'. A difference is an error only
-                // if that is still etcd's newest revision. Otherwise a second kvctl process,
-                // running with --follow, may just have copied newer changes already.
+                // The copy was compared with etcd as of revision 'last'. If etcd has moved on
+                // since, a difference is not an error: a second kvctl process, running with
+                // --follow, might already have copied the newer changes.
                 if (!isEqual && etcd.revision() == last)
                     throw new MoveException(
                             Why.CANNOT_RESUME,
@@ -267,8 +268,9 @@ final class RevisionImport {
     }
 
     /**
-     * Applies to the keyspace the watch events received from etcd so far. etcd is known to have
-     * reached revision {@code newest}.
+     * Writes to the keyspace the changes that the watch on etcd has delivered so far.
+     *
+     * @param newest a revision that etcd is known to have reached
      */
     private void apply(EtcdHistory.Events events, long newest) {
         MoveException.check(interruption::isInterrupted);
@@ -300,19 +302,21 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // Even a new, empty keyspace can report a revision far above etcd's. That need not prevent
-        // the import, so treat such a revision as 0. If the keyspace really has MVCC history, the
-        // cluster refuses the import.
+        // If the keyspace's revision is above etcd's, treat it as 0. Even a new, empty keyspace can
+        // report such a revision, and that should not prevent the import. If the keyspace really
+        // has earlier writes in its MVCC history, the cluster itself refuses the import.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)
             throw unfit(target, "is at revision " + reached + ", and etcd only at " + newest);
         state.loading().ifPresent(load -> checkSource(load, oldest));
-        // An interrupted copy can continue only if etcd's compaction (at 'oldest') has kept all
-        // events that the copy still needs. A copy that has applied no watch events yet needs the
-        // events after 'reached'. Any other copy may have stopped partway through 'reached', and
-        // needs that revision's events too. In that case 'oldest' must be below 'reached', because
-        // compaction also drops the delete events of the compacted revision itself.
+        // An interrupted copy can continue only if etcd still has all the events that it needs.
+        // etcd is compacted at revision 'oldest', and the copy is at revision 'reached'.
+        // - If the copy has applied no watch events yet, it needs only the revisions after
+        //   'reached'. So reached >= oldest is enough.
+        // - Otherwise the copy might have applied only part of revision 'reached', and must
+        //   read that revision again. This needs reached > oldest, because compaction also drops
+        //   the delete events of revision 'oldest' itself.
         Optional<KeyspaceState.Progress> usable =
                 state.loading()
                         .filter(load ->

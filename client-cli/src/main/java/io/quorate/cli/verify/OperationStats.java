@@ -25,8 +25,8 @@ record OperationStats(String kind, long ok, long fail, long unknown, Histogram l
     private static final int DIGITS = 3;
 
     /**
-     * The stats of a history, by kind of operation. Leaves out the writes that deliberately use a
-     * stale fencing token, since they are meant to fail.
+     * The statistics of a test's recorded operations, by kind of operation. Leaves out the writes
+     * that deliberately use a stale fencing token, since they are meant to fail.
      */
     static List<OperationStats> of(History history) {
         Map<String, List<Operation>> kinds = new TreeMap<>();

@@ -32,10 +32,10 @@ import java.util.TreeSet;
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether the keyspace qualifies for {@link #recover}, which replaces its lost consensus groups
-     * with empty groups. A keyspace with replicas on only some members always qualifies, and {@code
-     * recover} then checks which of its groups are lost. A keyspace with a replica on every member
-     * qualifies only if all those replicas are damaged.
+     * Whether {@link #recover} may be called to replace the keyspace's lost consensus groups with
+     * empty groups. Always true for a keyspace that is stored on a subset of the members, because
+     * {@code recover} itself checks which groups are lost. For a keyspace that is stored on every
+     * member, true only if all its replicas are damaged.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
@@ -186,8 +186,8 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
     }
 
     /**
-     * Whether an applied command took effect. The state machine ignores a change that an earlier
-     * log entry has made stale.
+     * Whether an applied command took effect. The state machine ignores a command if an earlier log
+     * entry has made that command obsolete.
      */
     private boolean isInEffect(Command command) {
         return switch (command) {

@@ -48,9 +48,9 @@ final class AuthSwitch {
     }
 
     /**
-     * Turns authentication on if it is off, because users and roles can be changed only while it is
-     * on. Uses "open mode", in which anonymous callers have the root role. Completes when the
-     * caller can attempt its change of a user or role.
+     * Prepares for a change to a user or role, which Quorate allows only while authentication is
+     * on. If authentication is off, turns it on in "open mode", where anonymous callers have the
+     * root role. The future completes when the caller can attempt the change.
      *
      * @param canSucceed tests whether the caller's change could succeed. If not, this method leaves
      *     authentication as it is

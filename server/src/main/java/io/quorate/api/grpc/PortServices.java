@@ -160,9 +160,9 @@ final class PortServices {
     }
 
     /**
-     * Creates the interceptor that limits the memory used by unauthenticated callers of etcd's API
-     * and of {@code MultiplexService} (many streams of batches over one gRPC stream). Both services
-     * need this limit because they read a request before they authenticate its caller.
+     * Creates the interceptor that limits the memory used by unauthenticated callers of two
+     * services: etcd's API, and {@code MultiplexService}, which carries many request streams in one
+     * gRPC stream. Both services read a request before they authenticate its caller.
      */
     private static UnauthenticatedLimiter limiterOfUndispatched(AccessControl access) {
         return new UnauthenticatedLimiter(

@@ -63,13 +63,13 @@ final class MultiTxnParts {
     }
 
     /**
-     * A transaction's compares and operations for one keyspace in one consensus group. The request
-     * has one part per keyspace. A part becomes a single piece, or one piece per partition that it
-     * uses if the keyspace is partitioned.
+     * The compares and operations of a transaction that concern one keyspace in one consensus
+     * group. The client's request has one part per keyspace. Normally each part becomes one piece.
+     * The part for a partitioned keyspace becomes one piece for each partition that it touches.
      *
-     * @param position the index in the request of the part that this piece comes from
-     * @param compares for each compare of {@code txn}, its index in that part
-     * @param operations for each success operation of {@code txn}, its index in that part
+     * @param position the index of the original part in the request
+     * @param compares for each compare of {@code txn}, its index in the original part
+     * @param operations for each success operation of {@code txn}, its index in the original part
      */
     private record Piece(
             int position,

@@ -90,8 +90,8 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Ends the stream, because this write's outcome is now unknown. Later writes of the stream must
-     * not reach the log in the meantime.
+     * Ends the stream, because the loss of leadership leaves this write's outcome unknown. The
+     * stream's later writes must not be appended to the log while that outcome is unknown.
      */
     @Override
     public void leadershipEnded() {
@@ -110,13 +110,12 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Normally the stream continues. The error
-     * then tells the client not to retry, because the retry would be applied after later operations
-     * of the stream.
+     * Reports a write that the state machine rejected.
      *
-     * <p>The exception is a gap in the sequence numbers: the client has asked for its exactly-once
-     * writes to be applied in order, and an earlier write is missing. That rejection ends the
-     * stream.
+     * <p>The stream ends if the client asked for its exactly-once writes to be applied in order,
+     * and an earlier write is missing. After any other rejection the stream continues. The error
+     * then tells the client not to retry, because a retry would be applied after the stream's later
+     * operations.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

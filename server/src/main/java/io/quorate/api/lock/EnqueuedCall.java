@@ -22,8 +22,8 @@ final class EnqueuedCall {
     private EnqueuedCall() {}
 
     /**
-     * Returns an observer that ends the call when it receives a failure. If the client's entry may
-     * still be in the lock's queue, the observer says so in the error message.
+     * Returns an observer that fails the lock call with the error that it receives. If the client
+     * might still be in the lock's queue, the observer adds that warning to the error message.
      */
     static StreamObserver<?> of(StreamObserver<?> call) {
         return Observers.ofFailure(

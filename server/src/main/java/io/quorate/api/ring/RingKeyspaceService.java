@@ -42,12 +42,10 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
      * The protobuf description of a quorum keyspace, with the key and byte counts of this node's
      * replica.
      *
-     * <p>The caller passes in the keyspace's settings, because the replica's own copy can be stale:
-     * a change reaches the cluster's metadata (group 1) first, and the replica a moment later.
-     *
      * @param keyspace supplies the keyspace's limits
-     * @param decided the replica set and quorum settings in the cluster's metadata, if known. Used
-     *     only if newer than the replica's copy
+     * @param decided the replica set and quorum settings according to the cluster's metadata, if
+     *     known. A change reaches the metadata a moment before it reaches the replica, so this
+     *     value is used if it is newer than the replica's own copy
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {

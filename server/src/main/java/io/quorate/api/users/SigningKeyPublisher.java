@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 final class SigningKeyPublisher {
 
     /**
-     * How long a sign-in waits, at most, for this member to publish the public key with which other
-     * members verify its auth tokens.
+     * The longest that a sign-in waits for this member to publish its public key. Other members
+     * need that key to verify the auth tokens that this member issues.
      */
     private static final long PUBLISH_SECONDS_MAX = 2;
 
