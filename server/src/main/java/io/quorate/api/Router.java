@@ -135,11 +135,10 @@ public final class Router {
      * Decides which node serves a call to a consensus group. The first rule that applies wins:
      *
      * <ol>
-     *   <li>If other partitions hold some of the call's keys, the {@link CallSplitter} splits the
-     *       call into one part per partition (possibly a single part). The splitter also reroutes
-     *       two kinds of call. A request to delete a partitioned or lost keyspace goes to the
-     *       metadata group (group 1). A transaction across partitions goes to the lowest-numbered
-     *       group that it involves.
+     *   <li>The {@link CallSplitter} takes over three kinds of call. A call with keys in other
+     *       partitions is split into one part per partition (possibly a single part). A request to
+     *       delete a keyspace that is partitioned or has lost its data goes to the metadata group
+     *       (group 1). A transaction across partitions goes to the lowest-numbered group involved.
      *   <li>If the group has lost its data, the call fails.
      *   <li>A call that another member has forwarded is served here, or refused. It is not
      *       forwarded again.
@@ -221,7 +220,7 @@ public final class Router {
 
     /**
      * The nodes that hold the group's replicas, if the call must be forwarded to one of them. Empty
-     * if the group is not restricted to some nodes, or if this node can serve the call.
+     * if this node can serve the call, or if the group runs on every member.
      */
     private Optional<ReplicaSet> placedElsewhere(MethodSpec<?> spec, GroupId id) {
         if (id.isFirst()) return Optional.empty();
@@ -272,9 +271,9 @@ public final class Router {
     }
 
     /**
-     * For a method that normally needs the leader, decides whether this particular call is
-     * forwarded to the leader. The main exception is a Pipeline RPC (a stream of batches of reads
-     * and writes) whose first batch has only gets: that stream is served on this node.
+     * Whether to forward this call to the leader, given that its method normally needs the leader.
+     * Usually true. The main exception is a Pipeline RPC (a stream of batches of reads and writes)
+     * whose first batch has only gets. This node serves such a stream itself.
      */
     private boolean needsLeader(MethodDescriptor<?, ?> method, GroupId group, Object first) {
         boolean onlyReads =
@@ -390,8 +389,8 @@ public final class Router {
 
     /**
      * The group that stores a request's keyspace. If the request names several keyspaces, returns
-     * the lowest-numbered of their groups. A name that is not in the keyspace directory maps to the
-     * default group (group 1), because the directory lists only the keyspaces of other groups.
+     * the lowest-numbered of their groups. A name that is missing from the keyspace directory maps
+     * to the default group (group 1), because the directory omits that group's keyspaces.
      */
     GroupId groupOf(Target target) {
         return inLowestGroup(target)
@@ -402,8 +401,8 @@ public final class Router {
     }
 
     /**
-     * Whether this node does not know the keyspace by which a request is routed. The keyspace may
-     * have just been created through another member.
+     * Whether the request is routed by a keyspace name that this node does not know. The keyspace
+     * might exist anyway, if it was just created through another member.
      */
     boolean isUnknown(Target target) {
         return inLowestGroup(target)

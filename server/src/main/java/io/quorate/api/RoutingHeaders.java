@@ -59,10 +59,10 @@ final class RoutingHeaders {
         // If the keyspace is in another group, group 1 returns an error that tells the client which
         // header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // The Java client must learn that a keyspace is a quorum (leaderless) keyspace, because
-        // only then does it send the quorum options and version vectors that such a keyspace
-        // requires. So never route its request to a quorum keyspace. The request goes to the
-        // default group instead, which returns an error that tells the client the keyspace's kind.
+        // Never route the Java client's request to a quorum (leaderless) keyspace. Send it to the
+        // default group, whose error tells the client that this is a quorum keyspace. Only after
+        // that error does the client send the quorum options and version vectors that such a
+        // keyspace requires.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }
 

@@ -100,9 +100,9 @@ record BackupManifest(
     }
 
     /**
-     * Whether two backups come from the same history, which is the timeline that a restore or
-     * failover begins. The cluster ids are compared as well as the history ids, because histories
-     * from old releases have no id.
+     * Whether two backups come from the same timeline ("history") of a cluster's data. Each restore
+     * or failover begins a new timeline. The cluster ids are compared too, because timelines from
+     * old releases have no id.
      */
     boolean isOfSameHistory(BackupManifest other) {
         return clusterId == other.clusterId && history().equals(other.history());
@@ -114,9 +114,9 @@ record BackupManifest(
     }
 
     /**
-     * Finds this backup's history (the timeline that a restore or failover begins) in the given
-     * list of a cluster's histories, and returns its index. Empty if the history is not in the
-     * list, or has no id.
+     * The index of this backup's timeline in {@code other}, a list of a cluster's timelines. (Each
+     * restore or failover begins a new timeline, called a {@code History}.) Empty if the backup's
+     * timeline is not in the list, or has no id.
      */
     OptionalInt positionIn(List<History> other) {
         if (!hasId()) return OptionalInt.empty();
@@ -138,8 +138,8 @@ record BackupManifest(
     }
 
     /**
-     * Whether this backup is known to lack writes that {@code earlier}, a backup of the same
-     * history (timeline), contains.
+     * Whether this backup is known to lack some writes of the backup {@code earlier}, because the
+     * cluster's disks were reverted to an older state between the two backups.
      */
     boolean hasForkedFrom(BackupManifest earlier) {
         return history().equals(earlier.history())

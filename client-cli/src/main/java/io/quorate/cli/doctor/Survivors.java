@@ -110,8 +110,9 @@ final class Survivors {
 
     /**
      * Whether the operator should leave a node running during disaster recovery, although the node
-     * is not a survivor. True for the running nodes of a standby site other than the survivors'
-     * site: the recovery command asks those nodes whether they have newer data than the survivors.
+     * is not a survivor. True for the running nodes of any standby site to which the survivors do
+     * not belong. The recovery command asks those nodes whether they have newer data than the
+     * survivors.
      */
     boolean keepsRunning(Node node) {
         String nodeSite = cluster.siteOf(node);
@@ -182,9 +183,9 @@ final class Survivors {
      * Plans to export a consensus group's keys before disaster recovery, because no survivor has a
      * usable replica of the group. Returns false if no export is possible.
      *
-     * <p>The export reads from a member that still runs but is unfit to be a survivor, for example
-     * because its write-ahead log has a gap. Writes that this member has not applied are missing
-     * from the export.
+     * <p>The export reads from a running member that cannot be part of the recovered cluster, for
+     * example because its write-ahead log has a gap. The export lacks any writes that this member
+     * has not applied.
      */
     private boolean rescues(GroupState group) {
         if (dropsUncommitted() || kind != Step.Kind.RECOVER_MEMBERS || group.isFirst())
@@ -219,10 +220,9 @@ final class Survivors {
     }
 
     /**
-     * Whether this replica can be the starting point of its consensus group after disaster
-     * recovery. The replica's log must not be empty. If the recovery uses {@code kvd
-     * --sole-survivor}, the replica's RocksDB store must also be able to open, or the group would
-     * stay stopped.
+     * Whether a consensus group can restart from this replica after disaster recovery. The
+     * replica's log must not be empty. With {@code kvd --sole-survivor}, the replica's RocksDB
+     * store must also be able to open, or the group would stay stopped.
      */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =
@@ -242,9 +242,9 @@ final class Survivors {
     }
 
     /**
-     * Measures how far the replicas on non-surviving nodes are ahead of {@code source}, the replica
-     * from which the group would continue. Returns the largest such lead, in revisions. Also
-     * updates {@link #staleLogs} and {@link #needsForce}.
+     * The largest number of revisions by which a replica on a non-surviving node is ahead of {@code
+     * source}, the replica from which the group would restart. Also updates {@link #staleLogs} and
+     * {@link #needsForce}.
      */
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;
@@ -347,8 +347,9 @@ final class Survivors {
      * partly applied. That can happen if the transaction spans two consensus groups and either
      * group loses log entries. The keyspaces of both groups are then listed.
      *
-     * <p>If a survivor has log entries that it has not applied yet, the doctor cannot see what they
-     * contain. It then assumes the worst: that they hold transactions with every other group.
+     * <p>The doctor cannot see all the transactions of a survivor that is damaged or has unapplied
+     * log entries. For such a replica, the doctor assumes the worst: that its group shares a
+     * transaction with every other group.
      */
     List<String> torn() {
         Set<Integer> torn = new TreeSet<>();

@@ -66,10 +66,10 @@ public final class TransactionsCommand extends CommandGroup {
         /**
          * Lists the unfinished transactions that span consensus groups.
          *
-         * <p>If some groups have replicas on only some members, no single member is sure to know
-         * every transaction. This method then asks all members, and merges their lists. If all
-         * those requests fail, it asks once more through {@code client}, so that the user gets an
-         * error that gives the cause.
+         * <p>If any group runs on only part of the cluster, a single member might not know every
+         * transaction. This method then asks all members, and merges their lists. If all those
+         * requests fail, it asks once more through {@code client}, so that the user sees an error
+         * with the cause.
          */
         private List<Transactions.Open> open(KvClient client) {
             if (PlacedGroups.of(client).isEmpty())

@@ -54,12 +54,13 @@ record KeyspacePlacement(
     }
 
     /**
-     * Sets the first revision of a new consensus group. Its revisions will start above {@code
-     * floor}, and above those of any deleted keyspace with the same name.
+     * Makes the revisions of a new consensus group start above {@code floor}, and above the
+     * revisions of any deleted keyspace with the same name. A {@code floor} of 0 means that the
+     * client asked for no minimum.
      *
-     * <p>Cluster versions before {@link ClusterVersion#WITH_REVISION_MARKS} lack this feature.
-     * There, {@code route} is returned unchanged if {@code floor} is 0 (none requested), and any
-     * other floor throws a gRPC error.
+     * <p>Before cluster version {@link ClusterVersion#WITH_REVISION_MARKS}, revisions cannot be
+     * raised. This method then returns {@code route} unchanged, or throws a gRPC error if the
+     * client asked for a minimum.
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
@@ -69,8 +70,8 @@ record KeyspacePlacement(
     }
 
     /**
-     * Chooses the nodes of a new placed group (one that lives on selected members only). Throws a
-     * gRPC error if too few can take it.
+     * Chooses the nodes for a new consensus group that runs on only some members (a "placed"
+     * group). Throws a gRPC error if too few members can take a replica.
      */
     Route.InGroup newPlacedGroup(EngineKind engine, int copies) {
         return newPlacedGroups(1, engine, copies).getFirst();
@@ -127,15 +128,15 @@ record KeyspacePlacement(
 
     /**
      * The members that can hold a replica of a quorum (leaderless) keyspace. Normally these are the
-     * cluster's voting members. If the cluster uses placement, which puts each keyspace's replicas
-     * on selected members, the set changes in two ways:
+     * cluster's voting members. If the cluster places replicas on selected members ("placement"),
+     * two more rules apply:
      *
      * <ul>
-     *   <li>Learners (non-voting members) of the primary site are added, if they already hold a
-     *       replica of this keyspace or have room for one.
-     *   <li>Members that are being drained are removed, and so are members that are down and hold
-     *       no replica of this keyspace. But nobody is removed if fewer members would remain than
-     *       the cluster has voters.
+     *   <li>A learner (non-voting member) of the primary site qualifies too, if it already holds a
+     *       replica of this keyspace or has room for one.
+     *   <li>A member is left out if it is being drained, or if it is down and holds no replica of
+     *       this keyspace. This rule is skipped if it would leave fewer members than the cluster
+     *       has voters.
      * </ul>
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {

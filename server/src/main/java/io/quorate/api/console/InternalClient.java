@@ -97,11 +97,12 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * A copy of this client that makes calls for a browser. The secret never leaves this machine:
-     * calls to other members go through this node, which forwards them without the secret.
+     * A copy of this client that makes calls with a browser's credential. The credential never
+     * leaves this machine: calls to other members go through this node, which forwards them without
+     * the credential.
      *
      * @param browser the browser's IP address
-     * @param secret the browser's auth token or API key; empty only for a sign-in
+     * @param secret the credential, an auth token or API key; empty only for a sign-in
      */
     public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
         return new InternalClient(this, browser, secret.orElse(""));

@@ -28,9 +28,9 @@ final class TenantThrottle {
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
 
     /**
-     * A lower bound on the throughput from which a new rate limit is computed. After a slow call,
-     * the rate limit drops to a fraction of the measured throughput. Without this bound, one slow
-     * call during a small burst of traffic would set a very low limit.
+     * After a slow call, the rate limit drops to a fraction of the measured throughput of large
+     * messages. That calculation treats any lower throughput as this value. Otherwise one slow call
+     * during a small burst of traffic would set a very low limit.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
@@ -65,9 +65,8 @@ final class TenantThrottle {
     private long cutAt;
 
     /**
-     * The time until which slow calls are blamed on large messages: one second after any tenant's
-     * last large message. A slow call can lower the rate limit only if the call started before this
-     * time.
+     * One second after the last large message of any tenant. A slow call that started before this
+     * time can be blamed on large messages, and so can lower the rate limit.
      */
     private long largeUntil;
 

@@ -25,8 +25,8 @@ import java.util.Set;
 final class SubjectWriter {
 
     /**
-     * The names of the request fields that are written to the audit log, for request types that
-     * have no code of their own in this class. Unlisted fields are left out, because a newly added
+     * The names of the request fields that are written to the audit log, unless this class has
+     * special code for the request's type. All other fields are left out, because a newly added
      * field might hold a stored value or a secret.
      */
     private static final Set<String> NAMING =

@@ -87,9 +87,10 @@ public record ClusterState(
     }
 
     /**
-     * Compares the given nodes as candidates for losing their replica or vote. The best candidate
-     * sorts last. That is the least healthy node. Ties go first to a node that is being drained,
-     * and then to the node whose removal leaves the others spread over the most zones and hosts.
+     * Orders nodes so that the last node is the best one to take a replica or a vote away from.
+     * Less healthy nodes sort later. Among equally healthy nodes, a node that is being drained
+     * sorts later. If nodes still tie, the last is the one whose removal leaves the others spread
+     * over the most zones and hosts.
      */
     Comparator<NodeId> byRemovalOrder(Collection<NodeId> among) {
         return Comparator.comparing(this::health)

@@ -30,9 +30,11 @@ import java.util.TreeSet;
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
     /**
-     * Returns whether a new move of this keyspace's replicas can begin. It cannot while replicas
-     * are missing, or while an earlier change is still running. In those cases this method plans
-     * the next step instead: it adds the missing replicas, or cancels a move that cannot finish.
+     * Returns whether a new move of this keyspace's replicas can begin. A move cannot begin while
+     * replicas are missing, or while an earlier change is still running.
+     *
+     * <p>This method also plans the work that must come first: it adds missing replicas, and
+     * cancels a move that cannot finish.
      */
     boolean finishOpenWork() {
         // A quorum keyspace that was just restored from a backup has no replicas yet. Its first
@@ -55,8 +57,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * A move that brings one of the ring's replicas into the primary site, if a site switchover has
-     * left any in another site.
+     * A move that brings one of this keyspace's replicas into the primary site (data center). Empty
+     * unless a switchover between sites has left a replica in another site.
      */
     Optional<WantedMove> moveIntoSite() {
         return ring.replicas().stream()
@@ -66,9 +68,9 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Plans to add the keyspace's missing replicas. Adding takes no replica away, so it does not
-     * wait for other moves or for nodes that are down. It goes ahead even if the operator has
-     * paused replica moves.
+     * Plans to add the keyspace's missing replicas. Adding a replica removes none, so the planner
+     * goes ahead during other moves, while nodes are down, and even if the operator has paused
+     * replica moves.
      *
      * @param left the nodes that still have a replica
      */
@@ -91,8 +93,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Whether to cancel the move of this keyspace's replicas that is in progress, because its
-     * destination has become unusable. All of these must hold:
+     * Whether to cancel this keyspace's running replica move, because the destination node has
+     * become unusable. All of these must hold:
      *
      * <ul>
      *   <li>The source node is being drained, or is outside the primary site.
@@ -115,10 +117,10 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Why no replica of this keyspace can move: a message that names a node in {@code holders} that
-     * is down. Empty if all are up. A move needs every replica to take part. The planner does not
-     * give up the unreachable replica, because that could lose writes. Only the operator can make
-     * that decision.
+     * A message for the operator if a node in {@code holders} is down; empty if all are up. One
+     * node that is down blocks all replica moves of the keyspace, because every replica must take
+     * part in a move. The planner does not abandon that node's replica, because doing so could lose
+     * writes. Only the operator can make that decision.
      */
     private Optional<String> whyStuck(List<NodeId> holders) {
         return holders.stream()
@@ -130,8 +132,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
 
     private Optional<String> whyNoMove() {
         // Each new replica gets a number (a "seat") that is never reused, and a keyspace has only
-        // SEATS_MAX numbers. Stop moving replicas when few numbers are left. The rest are needed to
-        // replace the replicas of members that are removed from the cluster.
+        // SEATS_MAX numbers. Stop moving replicas when few numbers are left. The last numbers are
+        // reserved for replacing the replicas of members that get removed from the cluster.
         return ring.seats().size() >= Dot.SEATS_MAX - ring.settings().copies()
                 ? Optional.of(
                         "it has had nearly "
