@@ -36,10 +36,10 @@ import java.util.function.Predicate;
 public final class Permit {
 
     /**
-     * The most keys whose permissions are checked when a user revokes a shared lease (a lease
-     * granted without a user). The number is limited because the check runs on the event loop. A
-     * lease with more keys can be revoked only by users whose rights are broad enough to skip the
-     * check.
+     * The most keys whose permissions are checked when a user revokes a lease that has no owner.
+     * The limit keeps the check from blocking the event loop. To revoke a lease with more keys, a
+     * user must have write access to all keyspaces, or own the keyspace to which the lease's
+     * consensus group is dedicated.
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 
@@ -102,9 +102,9 @@ public final class Permit {
 
     /**
      * A permit for a command that the node itself issues while serving this call. The command runs
-     * as the root user, or as the caller if there is no root user. {@link #NODE} cannot be used for
-     * this: it names no user, so the leader and the state machine would treat the command as
-     * anonymous.
+     * as the root user, or as the caller if there is no root user. The node's own permit, {@link
+     * #NODE}, would not work: it names no user, so the leader and the state machine would treat the
+     * command as anonymous.
      */
     public Permit asRoot() {
         Optional<Caller> root = known.first().named(User.ROOT).map(User::caller);
@@ -146,9 +146,9 @@ public final class Permit {
     }
 
     /**
-     * Authorizes a read against the newest users and roles that this node knows. They are stored in
-     * consensus group 1 and copied to the other groups. So this method uses the copy in {@code
-     * state} or this node's replica of group 1, whichever is newer.
+     * Authorizes a read against the newest users and roles that this node knows. The metadata group
+     * (group 1) stores the users and roles, and each other group has a copy. This method uses
+     * whichever is newer: the copy in {@code state}, or this node's replica of the metadata group.
      */
     public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
         return authorize(state.accounts().orNewer(known.first()), required);
@@ -193,11 +193,11 @@ public final class Permit {
     /**
      * Whether the caller may revoke a lease, which deletes the lease's keys.
      *
-     * <p>A lease that was granted without a user is shared by all users and can hold anybody's
-     * keys. To revoke such a lease, the caller must be allowed to delete each of its keys.
+     * <p>A lease that was granted without a user has no owner, and can hold anybody's keys. To
+     * revoke such a lease, the caller must be allowed to delete each of its keys.
      *
-     * <p>A lease that belongs to a user always passes here. The state machine checks later whether
-     * the caller may revoke it, as its owner always may.
+     * <p>If the lease has an owner, this method returns {@code ALLOWED}, and leaves the check to
+     * the state machine. The owner may always revoke the lease.
      */
     public Access revoking(KeyValueMachine state, long lease) {
         if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
@@ -238,9 +238,9 @@ public final class Permit {
     }
 
     /**
-     * Returns a test of whether the caller may see a keyspace, given its id. The test uses the
-     * permissions as they are now. So it still works after the call has revoked the caller's own
-     * credential, as a sign-out does.
+     * Returns a predicate that tells whether the caller may see the keyspace with a given id. The
+     * predicate captures the caller's current permissions. So it still works if the call later
+     * revokes the caller's credential, as a sign-out does.
      */
     public IntPredicate visibleKeyspaces() {
         Accounts accounts = known.first();

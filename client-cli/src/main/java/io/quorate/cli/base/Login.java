@@ -43,10 +43,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Adds the password file from the environment variables to this login, which comes from kvctl's
-     * contexts file. Does so only if this login has a user but no password file, and the
-     * environment does not name a different user. In all other cases the environment's password
-     * file or key file is ignored, because it is probably meant for another cluster.
+     * Completes a login from kvctl's contexts file with the password file that the environment
+     * names. Does so only if this login has a user but no password file, and the environment does
+     * not name a different user. Otherwise ignores the environment's password file or key file,
+     * which is probably meant for another cluster.
      *
      * @param variables the login from the environment variables
      */

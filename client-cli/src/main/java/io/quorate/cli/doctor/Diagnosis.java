@@ -17,12 +17,11 @@ import java.util.stream.Stream;
  * to fix them. This is a pure function.
  *
  * <p>Each check, such as {@link LostData}, gives its advice as if nothing else were wrong. But some
- * faults, such as an unreachable member or a group without a leader, must be fixed first. Until
- * then, the commands that fix other faults would be refused, or would lose more data than
- * necessary. So while such a fault exists, the findings that it blocks show its steps instead of
- * their own.
+ * faults block the repair of others, for example an unreachable member or a group without a leader.
+ * Repair commands would then be refused, or would lose more data than necessary. So a blocked
+ * finding shows the steps that fix the blocking fault, instead of its own steps.
  *
- * @param findings the worst first
+ * @param findings the findings, worst first
  */
 record Diagnosis(ClusterView cluster, List<Finding> findings) {
 
@@ -95,8 +94,8 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * The preferred step for each fault, without duplicates. The step "start the stopped members"
-     * is chosen only if the fault has no other step. Those members might fail to start, so the
+     * One step for each fault, without duplicates. Picks the fault's first step, but skips "start
+     * the stopped members" if there is an alternative. Those members might fail to start, so the
      * operator needs to see the alternative and what data it would lose.
      */
     private List<Step> firstSteps() {
@@ -196,8 +195,8 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * Replaces steps that lose data with the advice to upgrade, while some member runs a release
-     * too old to report what data it holds.
+     * If a member's release is too old to report what data the member holds, advises an upgrade in
+     * place of any steps that lose data.
      */
     private static Finding withoutGuesses(ClusterView cluster, Finding finding) {
         List<Node> older = cluster.in(Node.State.OLDER_RELEASE);

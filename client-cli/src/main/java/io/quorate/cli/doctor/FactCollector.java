@@ -43,9 +43,9 @@ final class FactCollector {
     private static final int RELAYS_MAX = 3;
 
     /**
-     * How long to wait for the remaining members after the first response, in fifths of the timeout
-     * (3 means 60%). The first response is allowed the whole timeout, because the first request can
-     * include a slow sign-in.
+     * How long to wait for the remaining members after the first member has responded, in fifths of
+     * the timeout (3 means 60%). The wait for the first response gets the whole timeout, because it
+     * can include a slow sign-in.
      */
     private static final int WAIT_FIFTHS = 3;
 
@@ -214,12 +214,10 @@ final class FactCollector {
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
      *
-     * <p>A missing permission always throws. Any other rejection is ignored if some member has
-     * accepted the user, because a node that has missed a disaster recovery rejects even a valid
-     * auth token.
-     *
-     * <p>Only an established member counts as accepting the user. A member is not established while
-     * it waits for the other members to confirm its new data directory.
+     * <p>A "permission denied" error is always thrown. Other rejections are thrown only if no
+     * member has accepted the user, because a node that missed a disaster recovery rejects even a
+     * valid auth token. Acceptance by a member does not count while that member is waiting for the
+     * others to confirm its new data directory.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -24,9 +24,9 @@ final class LostData {
         List<Finding> findings = new ArrayList<>();
         SortedMap<String, List<GroupState>> byKeyspace = new TreeMap<>();
         for (GroupState group : cluster.groups(group -> !group.isFirst() && group.hasNoCopy())) {
-            // A member that is down might still have a replica of this group. So report the group
-            // as lost only if all members that should have a replica are up. Otherwise the doctor
-            // advises starting the member that is down, or replacing it if it is gone for good.
+            // Report the group as lost only if all members that should have a replica are up,
+            // because a member that is down might still have its replica. For such a member, the
+            // doctor first advises starting it, or replacing it if it is gone for good.
             boolean isFinal =
                     group.holders().stream()
                             .allMatch(id ->
@@ -137,9 +137,9 @@ final class LostData {
     }
 
     /**
-     * Text that tells the operator to start the stopped nodes that still have a replica of a lost
-     * group, because keys can be exported only from a running node. These replicas are known from
-     * {@code kvd --inspect} reports. Empty if there is no such node.
+     * Advice to start each stopped node that still has a replica of a lost group, according to its
+     * {@code kvd --inspect} report. Keys can be exported only from a running node. Empty if there
+     * is no such node.
      */
     private static String otherCopies(ClusterView cluster, List<GroupState> groups) {
         var text = new StringBuilder();
@@ -158,10 +158,10 @@ final class LostData {
     }
 
     /**
-     * The keyspaces in which a transaction could be left half applied, because the transaction
-     * spanned a lost consensus group and a surviving group. The result has the keyspaces of all
-     * such surviving groups and of all the lost groups. Empty if no surviving group shared a
-     * transaction with a lost group.
+     * The keyspaces that could hold a half-applied transaction after the {@code lost} consensus
+     * groups have lost their data. These are the keyspaces of each surviving group that shared a
+     * transaction with a lost group, plus the keyspaces of all lost groups. Empty if there is no
+     * such surviving group.
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
@@ -194,10 +194,10 @@ final class LostData {
     /**
      * The repair step that puts a leaderless (quorum) keyspace back into service after data loss.
      *
-     * <p>One case needs extra actions. A replica was being moved off a node when a disaster
-     * recovery excluded that node from the cluster. The node can no longer hand over its keys, but
-     * the keyspace waits for them as long as the node runs. The step then exports the keys from the
-     * node (if possible), stops the node, recovers the keyspace, and imports the exported keys.
+     * <p>The step has extra actions if a disaster recovery excluded a node from the cluster while a
+     * replica was being moved off that node. The node can no longer hand over its keys, but the
+     * keyspace waits for them as long as the node runs. The step then exports the node's keys (if
+     * possible), stops the node, recovers the keyspace, and imports the exported keys.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

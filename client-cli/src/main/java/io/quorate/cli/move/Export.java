@@ -86,9 +86,8 @@ final class Export implements AutoCloseable {
                         : state.map(keyspaceState ->
                                         latest.keyspaces().holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // The hold above stops compaction from discarding revisions, but only from the moment it
-        // was acquired. The revision read before then might be unprotected, so read the current
-        // revision again.
+        // Read the current revision again, now that the hold above blocks compaction. The revision
+        // that was read before the hold could already be compacted.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -144,20 +143,19 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // An export of a quorum keyspace or of several partitions has no single revision at which
-        // to check the partial file's last key. Rely on the file's header instead: hasSameSource
-        // has found no sign there of a wipe, restore, standby promotion or disaster recovery since
-        // the export began.
-        // Files from older releases lack that record. Resume such a file only if the cluster has
-        // never had a restore, standby promotion or disaster recovery, which means epoch 0.
+        // An export of a quorum keyspace or of several partitions has no single revision, so the
+        // file's last key cannot be checked. Rely on hasSameSource above, which detects a wipe,
+        // restore, standby promotion or disaster recovery since the export began. That check needs
+        // a header field that files from older releases lack. Resume such a file only at epoch 0,
+        // that is, if the cluster has never had a restore, standby promotion or disaster recovery.
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
 
     /**
-     * Whether the last key in a partly written export file has the same value in the cluster, read
-     * at the export's revision. A mismatch reveals a cluster that was wiped and set up again under
-     * the same cluster id.
+     * Whether the cluster still agrees with the last key of a partly written export file. Reads
+     * that key at the export's revision, and compares the values. A mismatch means that the cluster
+     * was wiped and set up again under the same cluster id.
      */
     private boolean hasLastKeyOf(PartialExport done) {
         try {

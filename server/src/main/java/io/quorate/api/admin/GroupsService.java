@@ -44,9 +44,9 @@ record GroupsService(GrpcPeers peers, LocalGroups localGroups) implements Groups
             response.addGroups(describe(group, first.engineView().members()));
             if (group.condition().get().isCorrupt()) response.addCorruptGroups(group.id().value());
         }
-        // Hide the size of the metadata group (group 1) from a tenant: a user who has their own
-        // default keyspace and lacks the OBSERVE right. Other users keep data in that group, so its
-        // size would reveal how much they store.
+        // Hide the size of the metadata group (group 1) from a tenant, because the size would
+        // reveal how much other users store in that group. A tenant is a user who has their own
+        // default keyspace and lacks the monitoring right OBSERVE.
         if (permit.isTenant() && permit.sees(first.id()))
             response.getGroupsBuilder(0).clearStoreBytes();
         for (ServedRing ring : localGroups.rings().get()) {

@@ -193,9 +193,10 @@ record LoadingService(
     }
 
     /**
-     * Checks that a dump's revision can be read. The revision must be 0 (meaning the latest), or a
-     * revision that is not compacted or was explicitly protected from compaction. This check is
-     * skipped while a restore or import is loading data into the consensus group.
+     * Checks that the caller may dump the keyspace, and that the requested revision can be read.
+     * Revision 0 means the latest. Any other revision must be uncompacted, or explicitly protected
+     * from compaction. The revision is not checked while a restore or import is loading data into
+     * the consensus group.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {

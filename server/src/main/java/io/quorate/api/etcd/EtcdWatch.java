@@ -61,8 +61,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private long heldBytes;
 
     /**
-     * The size of the buffered events that {@link #partial} does not count yet. {@code partial}
-     * limits how much memory watches use while they wait for the rest of a revision's events.
+     * How many bytes of buffered events are not yet charged to {@link #partial}, the memory limit
+     * for watches that are waiting for the rest of a revision's events.
      */
     private long unreportedBytes;
 

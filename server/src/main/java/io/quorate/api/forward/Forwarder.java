@@ -63,8 +63,8 @@ public final class Forwarder {
     private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
 
     /**
-     * The open forwarded calls that are safe to retry, such as reads, watches and waits for a lock.
-     * Includes only calls that were forwarded because this node has no replica of their group.
+     * The open calls that this node forwarded because it has no replica of their group. Holds only
+     * calls that are safe to retry, such as reads, watches and waits for a lock.
      */
     private final Map<ForwardedCall<?, ?>, CallRoute.Replica<?, ?>> repeatable =
             new LinkedHashMap<>();
@@ -193,7 +193,7 @@ public final class Forwarder {
 
     /**
      * Ends the streams that this node forwards to a group's leader. Called when this node no longer
-     * holds that group.
+     * has a replica of that group.
      */
     public void endStreamsToLeaderOf(GroupId group) {
         endStreams(route ->

@@ -68,9 +68,9 @@ final class OldClientCalls {
     }
 
     /**
-     * Whether an old client's get might return revision 0, and so needs special handling. Eventual
-     * reads are exempt: they may return a stale, empty state anyway, and must work without a
-     * leader.
+     * Whether a get needs special handling, because it might return revision 0 to an old client.
+     * Such a client would take the whole keyspace to be empty. Always false for an eventually
+     * consistent get, which is allowed to see a stale, empty state, and must work without a leader.
      */
     private boolean mayShowRevisionZero(PartitionedKeyspace keyspace, GetRequest get) {
         return !get.getContext().getKnowsPartitions()

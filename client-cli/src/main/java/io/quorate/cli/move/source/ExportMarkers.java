@@ -19,15 +19,15 @@ public final class ExportMarkers {
     public static final int FORMAT = 1;
 
     /**
-     * The JSON field that marks a line of an export when the next line has another value of the
-     * same key.
+     * The JSON field by which a line of an export says that the next line holds another value of
+     * the same key.
      */
     public static final String MORE_VALUES = "more_values";
 
     /**
-     * The name of the JSON field that holds the keyspace's number of partitions, in the first
-     * ("begin") line of an export. If only one partition was exported, the field {@link #PARTITION}
-     * holds that partition's index.
+     * The JSON field that holds the keyspace's number of partitions. It appears in an export's
+     * first ("begin") line. If only one partition was exported, the field {@link #PARTITION} holds
+     * that partition's index.
      */
     public static final String PARTITIONS = "partitions";
 
