@@ -175,8 +175,8 @@ public record Dispatcher(
         /** Runs the steps of one request. */
         @Override
         public void onMessage(Q request) {
-            // Backdate the request's arrival by the time that it may have waited in its socket
-            // while the event loop was paused.
+            // The request might have waited in its socket while the event loop was paused. So move
+            // its arrival time back by the length of that pause.
             long arrivedNanos = System.nanoTime() - checks.pausedNanos().getAsLong();
             steps.run(
                     () -> chooseGroup(request),
@@ -228,14 +228,15 @@ public record Dispatcher(
         }
 
         private void startReading() {
-            // Once the caller is identified, lift the stricter memory limits for unauthenticated
-            // calls. An etcd call can have started under those limits despite a valid credential,
-            // if this node was behind the leader and did not know the credential yet.
+            // Unauthenticated calls have stricter memory limits. Lift those limits once the caller
+            // is identified. Even an etcd call with a valid credential can start as
+            // unauthenticated, if this node lags behind the leader and does not know the credential
+            // yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
-            // This call should have only one request. Ask gRPC for two, so that the service can see
-            // a second request and reject the call.
+            // If the method takes only one request, ask gRPC for two, so that the service can see a
+            // second request and reject the call.
             if (type.clientSendsOneMessage()) call.request(2);
             else if (router.needsFirstRequest(port, spec, authorizer.group(), headers))
                 call.prefetch();
@@ -399,8 +400,8 @@ public record Dispatcher(
 
         /**
          * Checks that an open stream is still authorized. For a watch, this checks only that the
-         * caller's credential is still valid. The watch's read permission is left to the replica,
-         * which can end the watch at the exact revision at which the permission is revoked.
+         * caller's credential is still valid. The replica checks a watch's read permission, because
+         * the replica can end the watch at the exact revision that revokes the permission.
          */
         @Override
         public void reauthorize() {
@@ -415,12 +416,12 @@ public record Dispatcher(
         }
 
         /**
-         * Ends the call with an error, which tells the client that none of its unanswered requests
-         * took effect.
+         * Ends the call with an error. The error tells the client that none of its unanswered
+         * requests took effect.
          *
-         * <p>On a stream that can write, the service might still be executing earlier requests. So
-         * such a stream only stops taking new requests, and gets the error after the service's last
-         * response.
+         * <p>If the call is a stream that can write, the service might still be executing earlier
+         * requests. In that case, this method stops accepting requests at once, but delays the
+         * error until the service has sent its last response.
          */
         private void refuse(StatusRuntimeException why) {
             if (isOver) return;

@@ -36,8 +36,8 @@ public final class KnownRights {
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
 
     /**
-     * The keyspaces listed in a {@link Directory}, the cluster's record of which replica group
-     * holds each keyspace. They are indexed by name and by id.
+     * An index of the keyspaces, by name and by id. It is built from a {@link Directory}, the
+     * cluster's record of which group holds each keyspace.
      */
     private record Index(
             Directory directory,
@@ -89,8 +89,9 @@ public final class KnownRights {
     }
 
     /**
-     * Sets the source of other nodes' status reports. For groups hosted on other nodes, the reports
-     * say which version of the users and roles each group has applied.
+     * Sets the source of other nodes' status reports. This node needs the reports for the groups
+     * that it does not host, to learn which version of the users and roles those groups have
+     * applied.
      */
     public void follow(NodeReports ofNodes) {
         reports = Optional.of(ofNodes);
@@ -221,13 +222,13 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user may use what all keyspaces of a consensus group share: leases, client
-     * registrations and revisions.
+     * Whether a user is allowed to use the resources that all keyspaces of a consensus group share:
+     * leases, client registrations and revisions.
      *
-     * <p>The check keeps tenants out of group 1, which stores the cluster's default keyspace. It
-     * refuses a user who has their own default keyspace (a "home") and no grant on any keyspace in
-     * group 1. Other groups need no check here, because every call to them already requires a grant
-     * on the group's keyspace.
+     * <p>The check keeps tenants (users with their own default keyspace) out of group 1, which
+     * stores the cluster's default keyspace. A tenant is refused there unless the tenant has a
+     * grant on a keyspace in group 1. Other groups need no check here, because every call to them
+     * already requires a grant on the group's keyspace.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()

@@ -105,8 +105,9 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The command that imports a quorum keyspace's exported keys through the given members. It
-     * lowers the read and write quorums (R and W) if there are too few members for them.
+     * The command that imports a quorum keyspace's exported keys through the given members. If the
+     * read or write quorum (R or W) exceeds the number of these members, the command uses that
+     * number as the quorum.
      */
     Action reimport(RingState ring, List<Node> members) {
         List<String> words =
@@ -166,8 +167,8 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * A member id that the cluster has never used, in the pattern of {@code like}: for example n4
-     * after n1 to n3.
+     * A member id that the cluster has never used, with the same prefix as the id {@code like}. For
+     * example, returns n4 if the cluster has used n1 to n3.
      */
     String newName(String like) {
         return newNames(like, 1).getFirst();

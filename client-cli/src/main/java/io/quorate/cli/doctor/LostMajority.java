@@ -80,10 +80,10 @@ final class LostMajority {
     }
 
     /**
-     * Advice to rescue keys before a restore, by exporting them from a running member whose replica
-     * of the metadata group (group 1) is corrupt. This works because, after a restart, a corrupt
-     * store serves requests until a read hits the damaged data. Empty if no member can be used in
-     * this way.
+     * The doctor's advice to export keys from a damaged member before the cluster is restored from
+     * a backup. This needs a running member whose replica of the metadata group (group 1) is
+     * corrupt but can be reopened. After a restart, that replica serves reads until a read hits the
+     * damaged data. Empty if there is no such member.
      */
     private static Optional<String> exportBeforeRestore(ClusterView cluster) {
         List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
@@ -97,9 +97,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member has hit damaged data even with its background scan for damage turned off
-     * ({@code --scrub-rate 0}). The doctor's disaster recovery steps turn the scan off to keep a
-     * damaged member running. If that has already failed to help, those steps could fail too.
+     * Whether a member has hit damaged data although its background scan for damage is off
+     * ({@code --scrub-rate 0}). The doctor's disaster recovery steps rely on turning that scan off
+     * to keep a damaged member running. So if this returns true, those steps could fail.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -107,8 +107,8 @@ final class LostMajority {
     }
 
     /**
-     * Whether the only members with data were those that the operator has declared permanently lost
-     * ({@code --gone}). Every remaining member then has a new, empty data directory, and could only
+     * Whether all members that had data are permanently lost, as the operator has declared with
+     * {@code --gone}. Every remaining member then has a new, empty data directory, and could only
      * start an empty cluster.
      */
     private static boolean hasOnlyEmptyMembers(ClusterView cluster) {
@@ -141,9 +141,9 @@ final class LostMajority {
     }
 
     /**
-     * The disaster recoveries that running members can carry out. The members of each site (data
-     * center) can either drop the lost members from the cluster or, if the site is a standby,
-     * promote it to primary.
+     * The possible disaster recoveries that use running members. The members of a site (data
+     * center) can drop the lost members from the cluster. The members of a standby site can instead
+     * promote their site to primary.
      */
     private List<Survivors> onlineWays() {
         List<Survivors> ways = new ArrayList<>();
@@ -160,10 +160,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code way}, a disaster recovery or a standby promotion, is better for {@code node}
-     * than a restart as a one-member cluster ({@code kvd --sole-survivor}). Always false if {@code
-     * way} drops the node from the cluster. The drawback of the restart is that the operator must
-     * run three commands on the node's machine.
+     * Whether to prefer the disaster recovery or standby promotion {@code way} to restarting
+     * {@code node} as a one-member cluster ({@code kvd --sole-survivor}). Such a restart has the
+     * drawback that the operator must run three commands on the node's machine. Returns false if
+     * {@code way} drops the node from the cluster.
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;
@@ -175,8 +175,8 @@ final class LostMajority {
 
     /**
      * Whether a group has a damaged replica that the group's other replicas will repair. A repair
-     * needs a leader. A group with enough voters but no leader is expected to elect one, provided
-     * that group 1, which stores the cluster's metadata, has a majority.
+     * needs a leader, so the group must have a leader or be expected to elect one. An election is
+     * expected if both this group and the metadata group (group 1) have a majority of their voters.
      */
     private boolean isBeingRepaired(GroupState group) {
         return (group.leader().isPresent() || !cluster.first().lacksMajority())
@@ -205,9 +205,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether restarting a member with damaged stores would let it take part in the disaster
-     * recovery from a lost majority. That requires each damaged store to open again. Such a store
-     * then works until a read hits the damaged data.
+     * Whether a damaged member could take part in a disaster recovery after a restart. That is the
+     * case if all its damaged stores can be reopened. A reopened store works until a read hits the
+     * damaged data.
      */
     private static boolean opensAgain(Node node) {
         return hasLog(node)
@@ -219,10 +219,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code node} is the only running member, and has a corrupt replica, while its replica
-     * of the metadata group (group 1) is intact. Disaster recovery through the running node could
-     * fail even after a restart. So the doctor advises starting the node as a one-member cluster,
-     * with {@code kvd --sole-survivor}.
+     * Whether {@code node} is the only running member, and is corrupt only outside the metadata
+     * group (group 1). An online disaster recovery could fail on such a node, even after a restart.
+     * So the doctor advises starting the node as a one-member cluster, with {@code kvd
+     * --sole-survivor}.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
@@ -260,8 +260,8 @@ final class LostMajority {
 
     /**
      * Whether the node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
-     * If some keyspaces are stored on only a subset of the members, kvd allows this restart only as
-     * a last resort, for a node that is too damaged for the usual, online disaster recovery.
+     * If any keyspace is stored on only some of the members, this restart is a last resort: kvd
+     * allows it only if the node is too damaged for the usual online disaster recovery.
      */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))

@@ -49,8 +49,8 @@ final class KeyspaceFormatter {
     }
 
     /**
-     * Prints one keyspace. Warns if its key and byte counts come from a node that holds no replica
-     * of it.
+     * Prints one keyspace. For a quorum keyspace, the key and byte counts cover only the node that
+     * answered. So this method warns if that node holds no replica of the keyspace.
      */
     static void print(Subcommand command, KeyspaceResult result) throws IOException {
         command.print(describe(result.keyspace()), json -> fields(json, result));

@@ -58,9 +58,9 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs {@code work} against only the partition that consensus group {@code group} stores. If
-     * {@code store} is a session, {@code work} gets that session's guarantees, and its reads and
-     * writes are recorded in that session's token.
+     * Runs {@code work} on a single partition: the one stored in the given consensus group. If
+     * {@code store} is a session, the work runs with the session's guarantees and updates the
+     * session's token.
      */
     final <T> T inPartition(Kv store, int group, Function<Kv, T> work) {
         KvClient partition = client.onlyPartitionIn(group);

@@ -67,8 +67,8 @@ public record Streams(
     }
 
     /**
-     * The standard input for a child process. In a script of 'kvctl shell' it is /dev/null, because
-     * the child would consume the rest of the script.
+     * The standard input for a child process. While {@code kvctl shell} runs a script, the child
+     * gets /dev/null, so that the child cannot consume the rest of the script.
      */
     public Redirect inputOfProcesses() {
         boolean isScript = in instanceof NoInput && !isTerminal(0);

@@ -98,8 +98,8 @@ public final class TxnWorkload {
     }
 
     /**
-     * Picks a random keyspace for a list. Returns KEYSPACE:NAME, which identifies the list in the
-     * recorded operations.
+     * Picks a random keyspace for the list with the given name. Returns KEYSPACE:NAME, the id under
+     * which operations on that list are recorded.
      */
     private String list(RandomGenerator random, String name) {
         return accounts.keyspaces().get(random.nextInt(accounts.keyspaces().size())) + ":" + name;

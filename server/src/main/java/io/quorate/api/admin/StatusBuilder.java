@@ -93,9 +93,9 @@ record StatusBuilder(
     /**
      * Lists the members, with only their names and client addresses filled in.
      *
-     * @param port empty for the normal client addresses. Otherwise the name of a keyspace, to get
-     *     the address of the port on which each member serves etcd's API for that keyspace. A
-     *     member without such a port gets an empty address
+     * @param port a keyspace's name, or empty for the normal client addresses. A member can serve
+     *     etcd's API for a keyspace on a dedicated port. If a keyspace is named, the list has the
+     *     addresses of those ports, and an empty address for a member that has no such port
      */
     List<Member> clientAddresses(Optional<String> port) {
         List<Member> members = new ArrayList<>();
@@ -201,9 +201,10 @@ record StatusBuilder(
     }
 
     /**
-     * The phase of this group's membership change. The metadata group (group 1) speaks for the
-     * whole cluster, so it reports "settled" only after this node's other groups have completed the
-     * change too. That check skips groups that have replicas on only some members.
+     * The phase of this group's membership change. The metadata group (group 1) reports the phase
+     * for the whole cluster, so it reports "settled" only after this node's other groups have
+     * completed the change too. It does not wait for groups that have replicas on only some
+     * members.
      */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {

@@ -80,8 +80,8 @@ final class EtcdCall {
     }
 
     /**
-     * Creates a new call for the same client. If the client leaves, the new call's current request
-     * continues, but is not retried if it fails.
+     * Creates a copy of this call that is not canceled when the client leaves. The copy's current
+     * request then runs to its end, but is not retried if it fails.
      */
     EtcdCall uncancelable() {
         return new EtcdCall(node, client, context.fork(), () -> !hasEnded);

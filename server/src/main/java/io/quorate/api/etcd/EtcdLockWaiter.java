@@ -64,9 +64,9 @@ final class EtcdLockWaiter {
     private long written;
 
     /**
-     * The create revision of the queue entry that this call is taking over; 0 if there is none. A
-     * takeover happens when the entry has reached the front of the queue, but another call with the
-     * same lease wrote it last. This call then writes the entry once more.
+     * The create revision of the queue entry that this call is taking over; 0 if there is none.
+     * Calls with the same lease share one entry. If that entry reaches the front of the queue and
+     * another call wrote it last, this call takes the entry over by writing it again.
      */
     private long seenFirst;
 

@@ -51,8 +51,8 @@ public sealed interface ReadLevel {
     }
 
     /**
-     * Rejects options that the level would ignore, because the client would rely on a guarantee
-     * that it does not get.
+     * Rejects options that the requested consistency level does not use. If they were silently
+     * ignored, the client would rely on a guarantee that it does not get.
      */
     private static void checkCompatible(RequestContext context) {
         ConsistencyLevel level = context.getLevel();

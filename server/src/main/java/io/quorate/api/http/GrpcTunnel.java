@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Carries gRPC calls to the gRPC server from a {@link MixedConnection}, an HTTP/2 connection that
- * also carries HTTP API requests. The tunnel is an in-memory HTTP/2 client inside the connection's
- * Netty pipeline, and the gRPC server takes it for the remote client. Runs on the event loop.
+ * Carries gRPC calls from a {@link MixedConnection} (an HTTP/2 connection with both gRPC calls and
+ * HTTP API requests) to the gRPC server. The tunnel is an in-memory HTTP/2 client inside the
+ * connection's Netty pipeline. To the gRPC server, the tunnel looks like the remote client. Runs on
+ * the event loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 

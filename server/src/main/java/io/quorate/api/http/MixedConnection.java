@@ -62,8 +62,9 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                                     .maxConcurrentStreams(STREAMS_MAX)
                                     .maxHeaderListSize(HEADER_BYTES_MAX))
                     .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX)
-                    // Turn off Netty's rate limit on RST_STREAM frames. A proxy sends the resets of
-                    // all its clients over one connection.
+                    // Turn off Netty's rate limit on RST_STREAM frames. A proxy could exceed the
+                    // limit, because it sends the stream resets of all its clients over one
+                    // connection.
                     .decoderEnforceMaxRstFramesPerWindow(0, 0)
                     .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();

@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 public final class EtcdSource implements Source {
 
     /**
-     * The desired bytes per page. etcd can limit only the number of keys, so that number is
-     * adjusted after each page.
+     * The target size of a page, in bytes. etcd can limit a page only by its number of keys, so
+     * this source adjusts the key limit after each page to approach the target.
      */
     private static final long PAGE_BYTES_AIM = 4 << 20;
 
@@ -38,9 +38,9 @@ public final class EtcdSource implements Source {
     /**
      * Creates a source that does not connect to etcd until the first request.
      *
-     * @param prefix the prefix of the keys to import. The source also reads this key to learn
-     *     etcd's current revision, because the etcd user might lack permission for any key outside
-     *     the prefix
+     * @param prefix the prefix of the keys to import. To learn etcd's current revision, the source
+     *     reads the prefix itself as a key, because the etcd user might lack permission for keys
+     *     outside the prefix
      * @param timeout the timeout of each request
      */
     public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {

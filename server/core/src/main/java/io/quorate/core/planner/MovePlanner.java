@@ -95,9 +95,9 @@ public final class MovePlanner {
 
     /**
      * Chooses which node loses its replica, in a group that has too many replicas. Learners are
-     * removed first. Among otherwise equal candidates, the leader is kept. That matters if the
-     * replicas' data has diverged: the operator chooses which data survives by moving the
-     * leadership to a replica that has that data.
+     * removed first. Among otherwise equal candidates, the leader is kept. So if the replicas' data
+     * has diverged, the operator can choose the copy that survives, by making that replica the
+     * leader.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();
