@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * A gRPC call, as seen by the service that handles the call. The service starts only once the
- * dispatcher has accepted the call. If the dispatcher refuses the call after the service has
- * started, the call looks cancelled to the service. Runs on the event loop, but the service is
+ * dispatcher, which authorizes and routes calls, has accepted the call. If the dispatcher refuses
+ * the call later, the service sees a cancellation. Runs on the event loop, but the service is
  * allowed to respond from any thread.
  */
 final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
@@ -46,9 +46,9 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * Wraps a call. The service's code will run with {@code context} as its gRPC context.
      *
-     * @param whenRetryable sends the error if the service fails the call with {@code
-     *     UNAUTHENTICATED}. This executor can hold the error back until this node's list of users
-     *     is up to date, so that the client's retry does not fail for the same reason
+     * @param whenRetryable the executor through which the service's {@code UNAUTHENTICATED} errors
+     *     are sent. It can delay such an error until this node's list of users is up to date, so
+     *     that the client's retry does not fail for the same reason
      */
     ServiceCall(ServerCall<Q, A> call, Context context, Executor whenRetryable) {
         super(call);
@@ -116,9 +116,10 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * The tracker that counts this call toward its user's limits.
+     * Returns the tracker that counts this call toward its user's limits.
      *
-     * @param first creates the tracker if this call has none yet. The result is stored for reuse
+     * @param first creates the tracker if this call has none yet; later invocations reuse that
+     *     tracker
      */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();

@@ -34,10 +34,10 @@ final class Restores {
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // Backups are normally matched by timeline id (a "history"), which changes with each
-        // restore. 'kvd --inspect' reports lack these ids. Without them, accept the newest backup
-        // if it has this cluster's id. But a wiped and recreated cluster keeps its id, so also
-        // reject a backup that has timeline ids if this cluster is too old to create them.
+        // Backups are normally matched by timeline id (a "history"), but 'kvd --inspect' reports
+        // have no such ids. In that case, accept the newest backup if it has this cluster's id.
+        // That check is not enough, because a wiped and recreated cluster keeps its id. So if this
+        // cluster's version predates timeline ids, also reject a backup that has them.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -84,9 +84,9 @@ final class Restores {
     }
 
     /**
-     * How many revisions the chosen backup is ahead of a replica; negative if the replica may be
-     * ahead. Assumes that each log entry that the replica has not applied yet will raise the
-     * replica's revision by one.
+     * The number of revisions by which the chosen backup is ahead of a replica; negative if the
+     * replica may be ahead. Each of the replica's unapplied log entries counts as one more revision
+     * of the replica.
      */
     static long changesBeyond(ClusterView cluster, GroupReplicaFacts replica) {
         Group own = replica.getGroup();
@@ -146,8 +146,8 @@ final class Restores {
                                                 + "', and choose with --name.");
         List<Loss> losses = new ArrayList<>();
         cluster.groups.forEach(group -> losses.addAll(lossesOf(group, backup)));
-        // Without a leader in the metadata group (group 1), the doctor's list of keyspaces may be
-        // incomplete. In that case, report the loss for every keyspace.
+        // The doctor's list of keyspaces may be incomplete if the metadata group (group 1) has an
+        // empty log or no leader. In both cases, report a loss for every keyspace.
         if (!cluster.hasLog()) losses.replaceAll(Restores::ofEveryKeyspace);
         else if (cluster.first().leader().isEmpty()) losses.add(Loss.IN_EVERY_KEYSPACE);
         cluster.rings.forEach(ring ->
@@ -172,8 +172,8 @@ final class Restores {
     }
 
     /**
-     * If a step empties leaderless (quorum) keyspaces, appends to its summary how to copy their
-     * keys back from a backup.
+     * Extends the summary of a step that empties leaderless (quorum) keyspaces. The added text
+     * explains how to copy their keys back from a backup. Other steps are returned unchanged.
      */
     static Step withRingsFromBackup(ClusterView cluster, Step step) {
         Optional<StoredBackups.Summary> backup = choose(cluster);
@@ -241,8 +241,8 @@ final class Restores {
     }
 
     /**
-     * Advice on getting a lost group's keys from a backup in the cases that {@link #ofKeyspace}
-     * does not cover; empty if there is nothing to add.
+     * Advice on getting a lost group's keys back from a backup. Empty if {@link #ofKeyspace}
+     * already offers a step that restores them.
      */
     static String hint(ClusterView cluster, GroupState group) {
         if (cluster.facts.backups().isEmpty())
@@ -323,9 +323,9 @@ final class Restores {
         if (group.replicas().isEmpty()) {
             Collections.addAll(actions, delete, new Action.MustFinish());
         } else {
-            // A damaged group can be deleted only after 'keyspace recover' has recreated it empty.
-            // Stop the clients first: any writes that the recreated group accepted would be lost in
-            // the delete.
+            // A damaged group cannot be deleted until 'keyspace recover' has replaced it with an
+            // empty group. Stop the clients first. Otherwise the empty group would accept their
+            // writes, and the delete would discard those writes.
             var stopClients = new Action.StopClients(List.of(name));
             Collections.addAll(actions, stopClients, recover, new Action.MustFinish(), delete);
         }
@@ -349,10 +349,10 @@ final class Restores {
      * The keyspaces in which restoring {@code groups} could leave a cross-group transaction partly
      * applied.
      *
-     * <p>The cluster records which consensus groups have shared a transaction, and that record
-     * normally gives the answer. But an earlier restore, disaster recovery or standby promotion
-     * (shown by an epoch above 0) has erased the record. In that case, the keyspaces of all
-     * consensus groups are returned.
+     * <p>The answer normally comes from the cluster's record of which consensus groups have shared
+     * a transaction. A restore, disaster recovery or standby promotion erases that record, and
+     * raises the epoch above 0. After such an event, this method returns the keyspaces of all
+     * consensus groups.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

@@ -109,8 +109,8 @@ public final class ShellCommand extends KvctlCommand {
     }
 
     /**
-     * Reports that a script was interrupted, and returns the exit code for kvctl. The usual code
-     * for Ctrl-C, 130, promises that nothing was changed. So it is returned only if no line of the
+     * Reports that a script was interrupted, and returns the exit code for kvctl. Exit code 130
+     * (Ctrl-C) promises that nothing was changed, so this method returns 130 only if no line of the
      * script had finished.
      *
      * @param lines how many lines of the script were begun

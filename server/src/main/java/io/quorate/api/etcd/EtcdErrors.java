@@ -85,9 +85,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (AccessErrors.isNotMember(status)) return EtcdAvailability.turnedAway().getStatus();
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // Unauthenticated calls get only a little memory, and fail as overloaded if they need more.
-        // That also hits a client whose auth token has expired. Tell such a client that its token
-        // is invalid, so that it signs in again.
+        // A call with an expired auth token counts as unauthenticated. Such calls get little
+        // memory, and fail as overloaded if they need more. Report an invalid token instead of the
+        // overload, so that the client signs in again.
         boolean hasEndedToken =
                 meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()
@@ -95,10 +95,10 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
-        // etcd's clients never reopen a stream that failed with "no leader", so report a timeout
-        // instead. A client that set the require-leader header has asked for "no leader", and gets
-        // that error. But if this member is shutting down, was removed or has lost its disk, even
-        // that client gets a timeout, so that it reopens the stream at another member.
+        // On a stream, replace "no leader" with a timeout, because etcd's clients never reopen a
+        // stream that failed with "no leader". Keep the error only if the client asked for it with
+        // the require-leader header, and this member is not leaving. A member is leaving if it is
+        // shutting down, was removed or has lost its disk; its clients must reconnect elsewhere.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;

@@ -266,8 +266,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
      * Whether this stream's watches stay open while there is no leader. As in etcd, they normally
      * stay open, unless the client set the require-leader header.
      *
-     * <p>Always false for a stream that another member forwarded to this node. That member may
-     * still reach the leader, so its client should not have to wait on this node.
+     * <p>Always false for a stream that another member forwarded to this node. The forwarding
+     * member may still be able to reach the leader, so the client should not be kept waiting here.
      */
     boolean waitsForLeader() {
         return !needsLeader && call.client().port() == Port.CLIENTS && node.group().mayGetLeader();

@@ -74,9 +74,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
 
     /**
      * Whether this request joins or leaves a lock's queue while some member might still run release
-     * 0.4.0. Repeating the request is then unsafe. Lock calls with the same lease share one key in
-     * the queue, and 0.4.0 lacks the safeguards for that key (see {@link EtcdLockWaiter}). One call
-     * could therefore delete the key while another call holds the lock.
+     * 0.4.0. Such a request is unsafe to repeat, because one Lock call could delete the key with
+     * which another call holds the lock. Lock calls with the same lease share that key, and 0.4.0
+     * lacks the safeguards described in {@link EtcdLockWaiter}.
      */
     private final boolean mayMeetOldLockCall;
 
@@ -219,9 +219,8 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * The timeout of one attempt, or empty if other code enforces a timeout. That is the case for
-     * gets, range reads, reads of the local replica, and calls that can be forwarded to another
-     * member.
+     * The timeout of one attempt. Empty for requests whose timeout is enforced elsewhere: gets,
+     * range reads, reads of the local replica, and calls that can be forwarded to another member.
      */
     private Optional<Long> timeoutMillis() {
         // A call that can be forwarded to another member needs no timeout here. The replica that

@@ -68,10 +68,9 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The revision at which the named keyspace was created. This matters only in the metadata group
-     * (group 1), where many keyspaces share one revision counter, so that an earlier revision could
-     * belong to a deleted keyspace of the same name. Every other consensus group holds a single
-     * keyspace, and there the result is 0.
+     * The revision at which the named keyspace was created; 0 outside the metadata group (group 1).
+     * Only in that group do many keyspaces share one revision counter. There, an earlier revision
+     * could belong to a deleted keyspace of the same name.
      */
     public long createdRevision(String name) {
         if (!failures.group().isFirst()) return 0;
@@ -79,10 +78,12 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision could belong to a deleted keyspace whose name has since been reused. That
-     * is so if the revision is older than the current keyspace, and is at most the upper bound that
-     * the cluster has recorded for the revisions of deleted keyspaces with this name. No such bound
-     * was recorded for keyspaces deleted before cluster version 10.
+     * Whether a revision could belong to a deleted keyspace whose name has since been reused. Two
+     * conditions must hold: the revision is older than the current keyspace, and it does not exceed
+     * the name's revision mark.
+     *
+     * <p>The mark is an upper bound on the revisions of deleted keyspaces with that name. Deletions
+     * before cluster version 10 left no mark.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
@@ -171,8 +172,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Reads from the named keyspace. The name is resolved in the same version of the replica's
-     * state that {@code then} reads.
+     * Reads from the named keyspace. The name lookup and the reader {@code then} both see the same
+     * state of the replica.
      */
     public void read(
             Function<ReadCallback, ReplicaInput.Request> request,
@@ -233,8 +234,8 @@ public record KeyspaceResolver(
                     }
 
                     // If the keyspace is stored in another consensus group, redirect the client
-                    // there instead of reporting the failure. The read could well succeed there:
-                    // for example, a revision of that group need not exist in this group.
+                    // there instead of reporting the failure. The read may have failed only because
+                    // it ran in the wrong group, which may lack the requested revision.
                     @Override
                     public void failed(Failure why) {
                         if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
@@ -262,9 +263,9 @@ public record KeyspaceResolver(
     /**
      * Looks up a keyspace's id with a linearizable read, and passes the id to {@code then}.
      *
-     * <p>The read can fail because the metadata group (group 1), which lists all keyspaces, is
-     * down. If the read fails, the client is redirected to the consensus group in which this node
-     * last knew the keyspace to be. So keyspaces in other groups stay reachable during that outage.
+     * <p>If the read fails, redirects the client to the keyspace's last known consensus group, if
+     * there is one. This keeps keyspaces in other groups reachable while the metadata group (group
+     * 1), which lists all keyspaces, is down.
      */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
         Runnable refuse = () -> caller.refused(notHere(name));

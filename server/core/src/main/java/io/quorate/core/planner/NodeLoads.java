@@ -76,10 +76,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // While any node that holds this leaderless keyspace is down or removed, moves of the
-        // keyspace's replicas are stalled. Do not count a stalled move toward the limit on
-        // concurrent moves per node (MOVES_MAX). It would take up a slot that is needed to replace
-        // the absent node's replicas of other keyspaces.
+        // A leaderless keyspace's replicas cannot move while any node that holds the keyspace is
+        // down or removed. Do not count such a stalled move toward the per-node limit on concurrent
+        // moves (MOVES_MAX). Otherwise it could block the moves that replace the absent node in
+        // other keyspaces.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);

@@ -94,16 +94,16 @@ final class ReplicaBalancer {
     }
 
     /**
-     * Moves replicas to the nodes that have the fewest, from nodes that have at least two replicas
-     * more.
+     * Moves replicas to the nodes with the fewest replicas. A move's source node must have at least
+     * two more replicas than its target.
      */
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The nodes whose spare replicas are reserved for a later move. The loop below fills the
-        // emptiest nodes first, but a move must wait if its source or target is busy with other
-        // moves. Without the reservation, the source's spare replica could go to a fuller node now,
-        // and would have to move again later.
+        // Source nodes that are reserved for a postponed move. The loop fills the emptiest nodes
+        // first, but postpones a move whose source or target is busy with other moves. Without the
+        // reservation, the source could give its spare replica to a fuller node now, and that
+        // replica would have to move again later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
@@ -117,7 +117,7 @@ final class ReplicaBalancer {
     /**
      * The possible moves to the given node that would even out the nodes' replica counts.
      *
-     * @param promised the nodes from which no replica must be taken
+     * @param promised nodes to skip as sources, because they are reserved for other moves
      */
     private List<WantedMove> offersTo(NodeId to, Set<NodeId> promised) {
         List<WantedMove> offers = new ArrayList<>();
@@ -137,9 +137,9 @@ final class ReplicaBalancer {
     }
 
     /**
-     * Begins one of the offered moves: the move of the smallest replica on the source node that has
-     * the most replicas. Returns false if there is no offer, or if all of the fullest source nodes
-     * are busy with other moves.
+     * Begins the best of the offered moves. Considers only the source nodes with the most replicas,
+     * and picks the smallest replica offered by those nodes. Returns false if there is no offer, or
+     * if all of those nodes are busy with other moves.
      */
     private boolean takeBest(List<WantedMove> offers, NodeId to) {
         ToIntFunction<WantedMove> ofSource = offer -> loads.replicas(offer.from().orElseThrow());
