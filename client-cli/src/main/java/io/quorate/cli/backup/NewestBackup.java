@@ -68,8 +68,8 @@ final class NewestBackup {
     }
 
     /**
-     * Whether the backup {@code newest} holds a later state of the same data as the backup
-     * {@code earlier}, and is therefore the better one to restore.
+     * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
+     * earlier}, and is therefore the better one to restore.
      *
      * <p>Each restore or failover begins a new timeline of the data, which branches off the old
      * timeline. If {@code earlier} is from an old timeline and {@code newest} is from the new
@@ -93,10 +93,9 @@ final class NewestBackup {
     }
 
     /**
-     * Whether the backup {@code newest} holds a later state of the same data as the backup
-     * {@code earlier}, judged by their cluster ids and revisions. This is the fallback for when
-     * {@code earlier} has no timeline id. (Each restore or failover begins a new timeline of the
-     * data.)
+     * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
+     * earlier}, judged by their cluster ids and revisions. This is the fallback for when {@code
+     * earlier} has no timeline id. (Each restore or failover begins a new timeline of the data.)
      */
     private static boolean precedesWithoutId(BackupManifest earlier, BackupManifest newest) {
         List<History> lineage = newest.lineage();

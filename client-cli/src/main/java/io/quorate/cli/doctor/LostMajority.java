@@ -97,9 +97,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member has hit damaged data although its background scan for damage is off
-     * ({@code --scrub-rate 0}). The doctor's disaster recovery steps rely on turning that scan off
-     * to keep a damaged member running. So if this returns true, those steps could fail.
+     * Whether a member has hit damaged data although its background scan for damage is off ({@code
+     * --scrub-rate 0}). The doctor's disaster recovery steps rely on turning that scan off to keep
+     * a damaged member running. So if this returns true, those steps could fail.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -160,10 +160,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether to prefer the disaster recovery or standby promotion {@code way} to restarting
-     * {@code node} as a one-member cluster ({@code kvd --sole-survivor}). Such a restart has the
-     * drawback that the operator must run three commands on the node's machine. Returns false if
-     * {@code way} drops the node from the cluster.
+     * Whether to prefer the disaster recovery or standby promotion {@code way} to restarting {@code
+     * node} as a one-member cluster ({@code kvd --sole-survivor}). Such a restart has the drawback
+     * that the operator must run three commands on the node's machine. Returns false if {@code way}
+     * drops the node from the cluster.
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;

@@ -24,7 +24,8 @@ public final class EtcdGroup {
      *
      * @param serves whether the replica accepts calls. This can be false while the replica is being
      *     moved to another member
-     * @param leaderlessNanos for how long the replica has had no leader; 0 if it has one
+     * @param leaderlessNanos for how long no writes could reach the replica, because it has no
+     *     leader or its disk holds it back; 0 if they can
      */
     public record Replica(
             GroupId id,
@@ -51,9 +52,8 @@ public final class EtcdGroup {
 
     /**
      * Lets calls wait until this replica has caught up with the group's leader. The replica catches
-     * up by making one linearizable read for all the waiting calls. Despite its name,
-     * {@link RightsSync} works for any group, and not only for the group that stores users'
-     * permissions.
+     * up by making one linearizable read for all the waiting calls. Despite its name, {@link
+     * RightsSync} works for any group, and not only for the group that stores users' permissions.
      */
     final RightsSync sync;
 
@@ -110,8 +110,12 @@ public final class EtcdGroup {
         return engine.leader().isPresent() && !isFenced();
     }
 
+    /**
+     * For how long this replica has had no leader. A follower with a full or hung disk still has
+     * its leader, and must go on forwarding lease renewals and reads to it.
+     */
     long leaderlessNanos() {
-        return leaderlessNanos.getAsLong();
+        return hasLeader() && !isExcluded() ? 0 : leaderlessNanos.getAsLong();
     }
 
     /** The longest time for which an ordinary election leaves this replica without a leader. */

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
 import io.quorate.api.InnerCalls.InnerCall;
@@ -12,6 +13,7 @@ import io.quorate.api.MethodSpec;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.ApiError;
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.etcd.EtcdElection;
@@ -182,7 +184,8 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         mayRepeat =
                 last.isEmpty()
                         && (isTransient(GrpcErrors.detailOf(failure))
-                                || EtcdAvailability.isTurnedAway(failure.getStatus()));
+                                || EtcdAvailability.isTurnedAway(failure.getStatus())
+                                || waitsForMajority(failure.getStatus()));
         wasWaitInterrupted |=
                 isForwardedLock()
                         && (GrpcErrors.detailOf(failure).getOutcome() == OperationOutcome.UNKNOWN
@@ -192,6 +195,17 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         // makes the client try another member.
         mayRepeat = false;
         return EtcdAvailability.turnedAway();
+    }
+
+    /**
+     * Whether to repeat an interrupted Lock or Campaign although its next replica finds no leader.
+     * The call's key may be in the queue, and would stay there if the call failed.
+     */
+    private boolean waitsForMajority(Status status) {
+        return wasWaitInterrupted
+                && !mayMeetOldLockCall
+                && !call.client().needsLeader()
+                && (EtcdError.NO_LEADER.is(status) || EtcdError.TIMED_OUT.is(status));
     }
 
     private void timeOut() {

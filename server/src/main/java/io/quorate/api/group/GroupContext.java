@@ -58,8 +58,8 @@ public record GroupContext(
 
     /**
      * Waits until the replica can serve a read at the given consistency level, and then passes the
-     * replica's state to {@code then} on the event loop. If the read cannot be served, fails
-     * {@code call} instead. Callable from any thread.
+     * replica's state to {@code then} on the event loop. If the read cannot be served, fails {@code
+     * call} instead. Callable from any thread.
      */
     public void read(
             ReplicaInput.ReadLevel level,

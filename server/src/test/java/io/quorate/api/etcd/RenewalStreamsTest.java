@@ -1,6 +1,8 @@
 package io.quorate.api.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -10,6 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.auth.SelectedKeyspace;
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineValues;
 import io.quorate.core.engine.EngineView;
@@ -41,20 +44,18 @@ final class RenewalStreamsTest {
     private final RenewalStreams streams = new RenewalStreams(loop.eventLoop(), () -> nowNanos);
     private final Map<Integer, Long> leaderlessSince = new TreeMap<>();
     private OptionalLong silentSince = OptionalLong.empty();
-    private final EngineView follower =
-            EngineValues.status(
-                    EngineStatus.Role.FOLLOWER,
-                    3,
-                    Optional.empty(),
-                    0,
-                    0,
-                    new TreeMap<>(),
-                    Members.NONE);
     private final EtcdGroup first = group(1, Duration.ofMillis(300));
     private final EtcdGroup second = group(2, Duration.ofMillis(1_200));
     private final SelectedKeyspace tenant = new SelectedKeyspace(5, "shop", second.id, false);
 
     private EtcdGroup group(int id, Duration timeout) {
+        return group(id, timeout, Optional.empty());
+    }
+
+    private EtcdGroup group(int id, Duration timeout, Optional<NodeId> leader) {
+        EngineView follower =
+                EngineValues.status(
+                        EngineStatus.Role.FOLLOWER, 3, leader, 0, 0, new TreeMap<>(), Members.NONE);
         var replica =
                 new EtcdGroup.Replica(
                         new GroupId(id),
@@ -213,5 +214,14 @@ final class RenewalStreamsTest {
         ofDefault().renew().answer(10).renew().answer(60).renew().assertSentAwayAfter(4_000);
         ofDefault().renew().answer(2).renew().assertSentAwayAfter(2_000);
         new Client().in(tenant, first).renew().assertSentAwayAfter(2_000);
+    }
+
+    /** Such a follower ends its watches, but passes renewals on to its leader. */
+    @Test
+    void aFollowerThatItsDiskHoldsBackHasNotLostItsLeader() {
+        leaderlessSince.put(1, nowNanos - Duration.ofMinutes(1).toNanos());
+        assertTrue(first.hasLostLeader());
+        assertFalse(
+                group(1, Duration.ofMillis(300), Optional.of(new NodeId("n2"))).hasLostLeader());
     }
 }

@@ -84,12 +84,12 @@ final class ForwardedClient implements AutoCloseable {
         assertEquals(Futures.getUnchecked(waiter).getKey(), queue().getKvs(0).getKey());
     }
 
-    /** A caller that waits for an etcd lock must leave the queue when this member is removed. */
-    void assertWaiterLeavesAt(Runnable removal, OperatedMember other) {
+    /** A caller that waits for an etcd lock must leave the queue when this member ends. */
+    void assertWaiterLeavesAt(OperatedMember other, Runnable end) {
         var _ = Futures.getUnchecked(lock());
         var _ = lock();
         Eventually.holds(() -> assertEquals(2, queue().getCount()));
-        removal.run();
+        end.run();
         try (var survivor = new ForwardedClient(other)) {
             Eventually.holds(() -> assertEquals(1, survivor.queue(name).getCount()));
         }

@@ -83,15 +83,19 @@ final class Operator {
         OperatedMember removed = drawVictim();
         drain(removed);
         Runnable removal = () -> cluster.change("member remove " + removed.id + " --wait");
-        if (OperatedMember.isThisBuild()) {
-            try (var client = new ForwardedClient(removed)) {
-                OperatedMember other = cluster.member(placedReplicas().getFirst());
-                client.assertWatchEndsAt(() -> client.assertWaiterLeavesAt(removal, other));
-            }
-        } else {
+        if (!OperatedMember.isThisBuild()) {
             removal.run();
+            retire(removed);
+            return;
         }
-        retire(removed);
+        try (var client = new ForwardedClient(removed)) {
+            client.assertWaiterLeavesAt(
+                    cluster.member(placedReplicas().getFirst()),
+                    () -> {
+                        client.assertWatchEndsAt(removal);
+                        retire(removed);
+                    });
+        }
     }
 
     void replace() {
