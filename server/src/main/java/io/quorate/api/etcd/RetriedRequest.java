@@ -269,13 +269,17 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
                         && campaign.getCreateRevision() != 0);
     }
 
+    /**
+     * Whether this is a forwarded Lock or Campaign whose repetition would take over its queue entry.
+     * A request without a lease would get a new lease, and wait behind its own first entry.
+     */
     private boolean isForwardedLock() {
-        return request instanceof EtcdLock.LockRequest
-                || request instanceof EtcdElection.CampaignRequest;
+        return (request instanceof EtcdLock.LockRequest lock && lock.getLease() != 0)
+                || (request instanceof EtcdElection.CampaignRequest campaign && campaign.getLease() != 0);
     }
 
     private boolean isIdempotent() {
-        if (isForwardedLock() && mayMeetOldLockCall) return false;
+        if (EtcdMethods.isForwardable(method)) return isForwardedLock() && !mayMeetOldLockCall;
         return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE) || isConditionalUnlock();
     }
 

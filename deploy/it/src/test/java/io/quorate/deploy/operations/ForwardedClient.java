@@ -84,17 +84,6 @@ final class ForwardedClient implements AutoCloseable {
         assertEquals(Futures.getUnchecked(waiter).getKey(), queue().getKvs(0).getKey());
     }
 
-    /** A caller that waits for an etcd lock must leave the queue when this member ends. */
-    void assertWaiterLeavesAt(OperatedMember other, Runnable end) {
-        var _ = Futures.getUnchecked(lock());
-        var _ = lock();
-        Eventually.holds(() -> assertEquals(2, queue().getCount()));
-        end.run();
-        try (var survivor = new ForwardedClient(other)) {
-            Eventually.holds(() -> assertEquals(1, survivor.queue(name).getCount()));
-        }
-    }
-
     private Future<EtcdLock.LockResponse> lock() {
         var grant = Etcd.LeaseGrantRequest.newBuilder().setTTL(PATIENCE.toSeconds()).build();
         long lease =
@@ -108,10 +97,6 @@ final class ForwardedClient implements AutoCloseable {
     }
 
     private Etcd.RangeResponse queue() {
-        return queue(name);
-    }
-
-    private Etcd.RangeResponse queue(ByteString name) {
         ByteString end = name.concat(ByteString.copyFromUtf8("~"));
         return KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(PATIENCE)

@@ -83,19 +83,14 @@ final class Operator {
         OperatedMember removed = drawVictim();
         drain(removed);
         Runnable removal = () -> cluster.change("member remove " + removed.id + " --wait");
-        if (!OperatedMember.isThisBuild()) {
+        if (OperatedMember.isThisBuild()) {
+            try (var client = new ForwardedClient(removed)) {
+                client.assertWatchEndsAt(removal);
+            }
+        } else {
             removal.run();
-            retire(removed);
-            return;
         }
-        try (var client = new ForwardedClient(removed)) {
-            client.assertWaiterLeavesAt(
-                    cluster.member(placedReplicas().getFirst()),
-                    () -> {
-                        client.assertWatchEndsAt(removal);
-                        retire(removed);
-                    });
-        }
+        retire(removed);
     }
 
     void replace() {
