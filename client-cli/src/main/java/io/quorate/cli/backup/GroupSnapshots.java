@@ -28,11 +28,11 @@ final class GroupSnapshots implements AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 15;
 
     /**
-     * An inconsistency in a backup: the snapshots of two consensus groups disagree about which of
-     * the transactions that span both groups have been applied.
+     * An inconsistency between the snapshots of two consensus groups in a backup. Some transaction
+     * spans both groups, but only one of the snapshots includes it.
      *
-     * @param difference each snapshot has a checksum of those transactions; this is the checksum
-     *     from {@code group} minus the checksum from {@code other}
+     * @param difference the checksum of {@code group} minus the checksum of {@code other}. Each
+     *     checksum covers the transactions that span both groups
      */
     record Tear(int group, int other, long difference) {
 

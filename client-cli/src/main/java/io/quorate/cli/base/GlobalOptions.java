@@ -203,9 +203,9 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        // Given both a client certificate and a password or API key, the server ignores the
-        // certificate. So if the command line gives only a user's certificate, do not send a
-        // password or API key from the environment or from kvctl's saved contexts.
+        // If the only credential on the command line is a user's certificate, ignore any password
+        // or API key from the environment or from kvctl's saved contexts. Otherwise the server
+        // would use that password or key instead of the certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)
@@ -305,9 +305,9 @@ public final class GlobalOptions {
     /**
      * The timeout, keyspace and consistency level of a command's requests.
      *
-     * @param used the shared options that this command supports. A consistency option that is not
-     *     in this set, such as {@code --revision}, is ignored, because its value can come from an
-     *     environment variable that is meant for other commands
+     * @param used the shared options that this command supports. If the command does not support a
+     *     consistency option, such as {@code --revision}, that option is ignored. The user may have
+     *     set it in an environment variable, for other commands
      * @throws IllegalArgumentException if the options are invalid
      */
     RequestOptions requestOptions(Set<SharedOption> used) {

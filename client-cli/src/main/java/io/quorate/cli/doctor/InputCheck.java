@@ -105,9 +105,9 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // A cluster whose disks were all wiped knows only its initial members, and has forgotten
-        // those that were added later. So accept an --inspected report even on an unknown node, if
-        // neither the cluster nor that node has any log entries.
+        // Skip the membership check below if neither the cluster nor the inspected node has any log
+        // entries. All disks may have been wiped. The cluster then knows only its initial members,
+        // so it would not recognize a member that was added later.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

@@ -17,8 +17,8 @@ record Loss(String keyspace, Extent extent, long changes, boolean isOfPartitions
     static final String EVERY_KEYSPACE = "*";
 
     /**
-     * A loss that affects every keyspace: any writes that the surviving replicas lack. It also
-     * covers keyspaces that are unknown to those replicas.
+     * The loss of any writes that the surviving replicas lack, in every keyspace. This includes
+     * keyspaces that the surviving replicas have never heard of.
      */
     static final Loss IN_EVERY_KEYSPACE = new Loss(EVERY_KEYSPACE, Extent.UNREPLICATED, 0, false);
 

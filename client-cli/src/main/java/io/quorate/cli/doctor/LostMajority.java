@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 final class LostMajority {
 
     /**
-     * The first cluster version in which the disaster recovery from a lost majority keeps
-     * uncommitted log entries. From this version on, that recovery is also available in clusters
-     * that do not use automatic replica placement.
+     * The first cluster version in which disaster recovery keeps uncommitted log entries. In
+     * earlier versions, the disaster recovery of running members also requires automatic replica
+     * placement.
      */
     static final int VERSION_WITH_SAFE_RECOVERY = 10;
 
@@ -80,10 +80,11 @@ final class LostMajority {
     }
 
     /**
-     * The doctor's advice to export keys from a damaged member before the cluster is restored from
-     * a backup. This needs a running member whose replica of the metadata group (group 1) is
-     * corrupt but can be reopened. After a restart, that replica serves reads until a read hits the
-     * damaged data. Empty if there is no such member.
+     * Advises the operator to export keys from a damaged member before restoring a backup. Empty if
+     * no running member can serve such an export.
+     *
+     * <p>A member can serve the export if its replica of the metadata group (group 1) is corrupt
+     * but can be reopened. After a restart, that replica works until a read hits the damaged data.
      */
     private static Optional<String> exportBeforeRestore(ClusterView cluster) {
         List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
@@ -97,9 +98,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether a member has hit damaged data although its background scan for damage is off ({@code
-     * --scrub-rate 0}). The doctor's disaster recovery steps rely on turning that scan off to keep
-     * a damaged member running. So if this returns true, those steps could fail.
+     * Whether a running member has hit damaged data even with scrubbing (the background scan for
+     * damage) turned off. Disaster recovery could then fail, because it relies on {@code
+     * --scrub-rate 0} to keep a damaged member running.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -107,9 +108,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether all members that had data are permanently lost, as the operator has declared with
-     * {@code --gone}. Every remaining member then has a new, empty data directory, and could only
-     * start an empty cluster.
+     * Whether the operator has declared, with {@code --gone}, that every member with data is lost
+     * for good. The remaining members then have new, empty data directories, and could only start
+     * an empty cluster.
      */
     private static boolean hasOnlyEmptyMembers(ClusterView cluster) {
         return !cluster.hasLog()
@@ -160,10 +161,12 @@ final class LostMajority {
     }
 
     /**
-     * Whether to prefer the disaster recovery or standby promotion {@code way} to restarting {@code
-     * node} as a one-member cluster ({@code kvd --sole-survivor}). Such a restart has the drawback
-     * that the operator must run three commands on the node's machine. Returns false if {@code way}
-     * drops the node from the cluster.
+     * Whether the plan {@code way} is better than restarting {@code node} as a one-member cluster
+     * with {@code kvd --sole-survivor}. That restart is less convenient, because the operator must
+     * run three commands on the node's machine. Always false if the plan drops the node from the
+     * cluster.
+     *
+     * @param way a plan to drop the lost members, or to promote a standby site
      */
     private boolean isBetterFor(Node node, Survivors way) {
         if (!way.kept().contains(node)) return false;
@@ -219,10 +222,10 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code node} is the only running member, and is corrupt only outside the metadata
-     * group (group 1). An online disaster recovery could fail on such a node, even after a restart.
-     * So the doctor advises starting the node as a one-member cluster, with {@code kvd
-     * --sole-survivor}.
+     * Whether {@code node} is the only running member and has a corrupt replica, while its replica
+     * of the metadata group (group 1) is intact. Disaster recovery could fail while such a node is
+     * running, even after a restart. So the doctor advises {@code kvd --sole-survivor} instead,
+     * which starts the node as a one-member cluster.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
@@ -260,8 +263,12 @@ final class LostMajority {
 
     /**
      * Whether the node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
-     * If any keyspace is stored on only some of the members, this restart is a last resort: kvd
-     * allows it only if the node is too damaged for the usual online disaster recovery.
+     *
+     * <p>That restart is restricted in a cluster where some keyspace is not stored on every member.
+     * There, kvd allows it only for a node that is too damaged for the usual disaster recovery,
+     * which needs a running node.
+     *
+     * @param isLastWay whether no disaster recovery with running members is possible
      */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))

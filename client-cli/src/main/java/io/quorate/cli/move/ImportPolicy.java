@@ -20,8 +20,8 @@ record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
     private static final int ELEMENT_BYTES_MAX = 1 << 20;
 
     /**
-     * A quorum keyspace's limit on the total bytes of a key's concurrent values. The limit for a
-     * single value is this divided by the number of replicas.
+     * The most bytes that all concurrent values (siblings) of one key can total in a quorum
+     * keyspace. A single value is limited to this total divided by the number of replicas.
      */
     private static final int SIBLING_BYTES_MAX = 6 << 20;
 

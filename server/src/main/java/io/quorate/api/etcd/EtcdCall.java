@@ -80,8 +80,8 @@ final class EtcdCall {
     }
 
     /**
-     * Creates a copy of this call that is not canceled when the client leaves. The copy's current
-     * request then runs to its end, but is not retried if it fails.
+     * Creates a copy of this call that is not canceled when the client disconnects. After a
+     * disconnect, a request in progress runs to completion, but is not retried if it fails.
      */
     EtcdCall uncancelable() {
         return new EtcdCall(node, client, context.fork(), () -> !hasEnded);

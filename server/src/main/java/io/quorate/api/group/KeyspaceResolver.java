@@ -68,9 +68,11 @@ public record KeyspaceResolver(
     }
 
     /**
-     * The revision at which the named keyspace was created; 0 outside the metadata group (group 1).
-     * Only in that group do many keyspaces share one revision counter. There, an earlier revision
-     * could belong to a deleted keyspace of the same name.
+     * The revision at which the named keyspace was created. An earlier revision could belong to a
+     * deleted keyspace of the same name.
+     *
+     * <p>That can happen only in the metadata group (group 1), where many keyspaces share one
+     * revision counter. In any other group, this method returns 0.
      */
     public long createdRevision(String name) {
         if (!failures.group().isFirst()) return 0;
@@ -78,22 +80,23 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether a revision could belong to a deleted keyspace whose name has since been reused. Two
-     * conditions must hold: the revision is older than the current keyspace, and it does not exceed
-     * the name's revision mark.
+     * Whether {@code revision} could belong to a deleted keyspace that had the same name as the
+     * current keyspace.
      *
-     * <p>The mark is an upper bound on the revisions of deleted keyspaces with that name. Deletions
-     * before cluster version 10 left no mark.
+     * <p>A deletion records a "revision mark" for the name: an upper bound on the deleted
+     * keyspace's revisions. Deletions before cluster version 10 recorded no mark.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
     }
 
     /**
-     * The id of the keyspace that holds the lock named in a write's fencing token. If that keyspace
-     * is known not to exist, returns an unused id, so that the state machine rejects the token as
-     * stale. Throws a gRPC error if the keyspace is, or could be, in a different consensus group
-     * from the write.
+     * Looks up the id of the keyspace that a write's fencing token names, which is the keyspace of
+     * the token's lock. That keyspace must be in the same consensus group as the write. Throws a
+     * gRPC error if the keyspace is, or might be, in another group.
+     *
+     * <p>If the keyspace is known not to exist, returns an unused id. The state machine then
+     * rejects the token as stale.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -123,9 +126,9 @@ public record KeyspaceResolver(
      * Looks up the id of a write's keyspace, and passes the id to {@code then}. Writes carry the id
      * instead of the name, so that a delayed write cannot land in a new keyspace of the same name.
      *
-     * @param then runs at once if this node knows the keyspace, and otherwise after the node has
-     *     caught up. A gRPC error that it throws propagates out of this method in the first case,
-     *     and fails the call in the second
+     * <p>If this node knows the keyspace, {@code then} runs at once, and its exceptions propagate
+     * out of this method. Otherwise {@code then} runs after the node has caught up, and a gRPC
+     * error from {@code then} fails the call.
      */
     public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
         resolve(ofWrite(write), write.getKeyspace(), call, then);
@@ -202,8 +205,8 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Reads in a keyspace that is given by name. If this node does not know the name, the name is
-     * looked up with a linearizable read, and the original read is retried once.
+     * Reads from the named keyspace. If this node does not know the name, the node catches up with
+     * a linearizable read, and then retries the original read once.
      */
     private void readNamed(
             Function<ReadCallback, ReplicaInput.Request> request,

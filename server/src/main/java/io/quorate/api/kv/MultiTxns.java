@@ -125,9 +125,9 @@ public record MultiTxns(
     /**
      * Finds a keyspace's group and id; empty if the keyspace does not exist.
      *
-     * <p>For a keyspace with its own consensus group, only {@code directory} decides whether the
-     * keyspace exists. This node's replica of the metadata ({@code first}) can be older: while the
-     * node replays its log after a restart, that replica can still list a deleted keyspace.
+     * <p>A keyspace that has its own consensus group counts as existing only if {@code directory}
+     * lists it. This node's replica of the metadata group is not trusted for such a keyspace: while
+     * that replica replays its log after a restart, it can still list deleted keyspaces.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);

@@ -122,9 +122,10 @@ record RingRequestValidator(ServedRing ring, ResponseHeaders headers) {
         RingSession session =
                 token.map(state -> RingSessionCodec.session(state.inRing(), guarantees))
                         .orElse(RingSession.NONE);
-        // Refuse the request if the client's session has used a consensus group or quorum keyspace
-        // that this node has not heard of yet. The requested keyspace might have been deleted and
-        // recreated, and this node would still serve the deleted keyspace's data.
+        // Refuse the request if this node's metadata is older than the client's session: the
+        // session has used a consensus group or quorum keyspace that this node does not know yet.
+        // If the requested keyspace was deleted and recreated meanwhile, this node would serve the
+        // old keyspace's data.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
             throw ApiError.BEHIND.notDone(
                     "the session has used a keyspace that this member does not know yet");

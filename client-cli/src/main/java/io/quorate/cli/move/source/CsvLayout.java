@@ -25,9 +25,10 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the line that was detected as the header might be a data row instead. Returns true if
-     * both of these hold: the format allows a file without a header (--format csv or tsv), and a
-     * line above the detected header has at least two non-blank cells, like a key and a value.
+     * Whether the detected header might really be a data row. This is suspected if an earlier line
+     * looks like a key and a value, that is, has at least two non-blank cells. Only {@code --format
+     * csv} and {@code --format tsv} allow a file without a header, so the result is false when the
+     * format is auto-detected.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

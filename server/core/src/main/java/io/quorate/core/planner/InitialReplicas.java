@@ -20,8 +20,8 @@ public record InitialReplicas(
     /**
      * Chooses the nodes for a new consensus group.
      *
-     * @param reserved the nodes chosen for other new groups that {@code cluster} does not list yet,
-     *     so that their replicas count as load. A node appears once for each such replica
+     * @param reserved the nodes already chosen for other new groups, listed once per replica. Those
+     *     replicas are not in {@code cluster} yet, but must count toward each node's load
      */
     public static InitialReplicas choose(ClusterState cluster, int copies, List<NodeId> reserved) {
         List<NodeId> voters = new ArrayList<>();
