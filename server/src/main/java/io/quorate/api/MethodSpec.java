@@ -75,8 +75,8 @@ public record MethodSpec<Q>(
         /** A call may be sent again after an unknown outcome. */
         REPEATABLE,
         /**
-         * The method changes no data. So the server can always report a failed call as having had
-         * no effect ("not done"), even if it ran the call and then dropped the response.
+         * The method changes no data. So the server can always tell the client that a failed call
+         * had no effect ("not done"), even if the call has already run.
          */
         READ_ONLY
     }

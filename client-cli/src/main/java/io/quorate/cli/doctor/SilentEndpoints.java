@@ -29,10 +29,9 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // Drop the silent endpoints that are the advertised addresses of known members. Skip this
-        // if none of the operator's endpoints is an advertised address, because the operator may
-        // then be using aliases. In that case guard() can only compare the number of silent
-        // endpoints with the number of absent nodes.
+        // Ignore each unresponsive endpoint that is a known member's advertised address. This works
+        // only if the operator gave at least one advertised address in --endpoints. Otherwise the
+        // endpoints might be aliases, which cannot be matched to members.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -44,12 +43,12 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
     }
 
     /**
-     * Adds a precaution to the doctor's advice, because a silent endpoint (one that does not
-     * answer) could be an unknown member with newer data.
+     * Adds a precaution to the doctor's advice, because an unresponsive endpoint could be an
+     * unknown member with newer data.
      *
-     * <p>If the silent endpoints outnumber the nodes that are known to be absent, the advice gets a
-     * new first step: start all nodes. Otherwise the doctor assumes that the endpoints belong to
-     * those absent nodes, and states this assumption in each step that loses data.
+     * <p>If there are more unresponsive endpoints than known absent nodes, the advice gets a new
+     * first step: start all nodes. Otherwise the doctor assumes that the endpoints belong to the
+     * absent nodes. Each step that loses data then warns of this assumption.
      */
     List<Step> guard(List<Step> steps) {
         if (addresses.isEmpty()) return steps;

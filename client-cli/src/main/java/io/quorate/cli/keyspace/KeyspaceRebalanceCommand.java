@@ -81,8 +81,8 @@ final class KeyspaceRebalanceCommand extends Subcommand {
     }
 
     /**
-     * The zone of each member that can hold replicas. Empty if the cluster does not place the
-     * replicas of quorum keyspaces with {@code kvctl placement}.
+     * Maps each member that can hold replicas to its zone. Empty unless the cluster's replica
+     * placement (see {@code kvctl placement}) manages at least one quorum (leaderless) keyspace.
      *
      * <p>A member, whether voter or learner, can hold replicas if all of these are true:
      *

@@ -20,9 +20,9 @@ import java.util.OptionalLong;
 final class ImportStats {
 
     /**
-     * The name of a field in the import's checkpoint. The field holds the last key that was
-     * imported without a TTL, or is empty if there is no such key. If that key is missing when the
-     * import resumes, the import concludes that the cluster has been wiped.
+     * The name of the checkpoint field that lets a resumed import detect a wiped cluster. The field
+     * holds the last key that was imported without a TTL, or is empty if there is no such key. If
+     * the cluster no longer has that key, the import refuses to resume.
      */
     static final String WITNESS = "witness";
 

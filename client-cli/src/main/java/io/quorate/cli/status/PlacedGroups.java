@@ -18,8 +18,8 @@ public final class PlacedGroups {
     private PlacedGroups() {}
 
     /**
-     * The consensus groups with replicas on only some members, as far as the user may see them.
-     * Empty if the cluster runs a release that does not support placement.
+     * Lists the consensus groups that have replicas on only some members. Omits groups that the
+     * user has no permission to see. Empty if the cluster's release does not support such groups.
      */
     public static List<Placement.Group> of(KvClient client) {
         try {

@@ -48,8 +48,8 @@ public final class DataTypeWorkload {
      * Makes one random call on a counter or a set.
      *
      * <p>Each increment of a counter adds a different power of 4, so that the checker can tell from
-     * the total which increments took effect. The powers run out after {@link
-     * DataTypeCheck#AMOUNTS} calls, so the threads, which share one key, then move on to a new key.
+     * the total which increments took effect. There are only {@link DataTypeCheck#AMOUNTS} such
+     * powers, so after that many calls all threads move on to the next key.
      *
      * @param replicas the read and write quorum size that {@code store} uses
      * @throws io.quorate.client.KvException if the call failed

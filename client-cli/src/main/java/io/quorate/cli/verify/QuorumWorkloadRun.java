@@ -35,9 +35,8 @@ import java.util.stream.IntStream;
 public final class QuorumWorkloadRun extends WorkloadDriver<List<Finding>> {
 
     /**
-     * How many operations are recorded, across all keys, before the workload retires its oldest key
-     * and starts using a new key. Retiring keys limits the number of operations that the checkers
-     * must analyze for each key.
+     * The workload replaces its oldest key with a new key after this many operations, counted
+     * across all keys. This limits how many operations the checkers must analyze for each key.
      */
     private static final int OPERATIONS_PER_KEY = 100;
 

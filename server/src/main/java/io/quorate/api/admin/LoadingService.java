@@ -194,9 +194,9 @@ record LoadingService(
 
     /**
      * Checks that the caller may dump the keyspace, and that the requested revision can be read.
-     * Revision 0 means the latest. Any other revision must be uncompacted, or explicitly protected
-     * from compaction. The revision is not checked while a restore or import is loading data into
-     * the consensus group.
+     * Revision 0 means the latest. A revision below the compaction point can be read only if it was
+     * protected from compaction. The revision check is skipped while a restore or import is loading
+     * data into the consensus group.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param connection the addresses and the certificate of the client, or of the member that
  *     forwarded the call
- * @param forwardedBy the client's user, as stated in a header by the member that forwarded the
- *     call. Empty if the client called directly
- * @param portKeyspace present if the call arrived at a port that serves only this keyspace
+ * @param forwardedBy if a member forwarded the call, the original client's user, which that member
+ *     sends in a header. Empty if the client called directly
+ * @param portKeyspace the keyspace to which the port is dedicated, if any
  * @param named the keyspace named in the call's header, or else {@code portKeyspace}
  */
 record EtcdCaller(

@@ -28,9 +28,9 @@ final class TenantThrottle {
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
 
     /**
-     * After a slow call, the rate limit drops to a fraction of the measured throughput of large
-     * messages. That calculation treats any lower throughput as this value. Otherwise one slow call
-     * during a small burst of traffic would set a very low limit.
+     * The lowest throughput, in bytes per second, from which a new rate limit is calculated. After
+     * a slow call, the limit drops to a fraction of the throughput of large messages. Without this
+     * floor, one slow call during light traffic would set a very low limit.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
@@ -65,8 +65,8 @@ final class TenantThrottle {
     private long cutAt;
 
     /**
-     * One second after the last large message of any tenant. A slow call that started before this
-     * time can be blamed on large messages, and so can lower the rate limit.
+     * The time at which the last large message of any tenant becomes one second old. If a slow call
+     * started before this time, the throttle blames large messages and lowers the rate limit.
      */
     private long largeUntil;
 
@@ -187,18 +187,18 @@ final class TenantThrottle {
         }
 
         /**
-         * Records the latency of a read or write, and cuts the rate limit if the call was slow
-         * while other tenants transferred large messages. Ignores the call if this tenant recently
-         * had large messages of its own.
+         * Records the latency of this tenant's read or write. Lowers the rate limit if the call was
+         * slow while other tenants transferred large messages. Ignores the call if this tenant
+         * recently transferred large messages too, and so might have caused the delay itself.
          */
         void answered(long startedAt) {
             if (startedAt < ownLargeUntil) return;
             long nanos = now() - startedAt;
             boolean isBesideLarge = startedAt < largeUntil;
             double excess = nanos / Math.max((double) SLOW_NANOS_MIN, SLOW_FACTOR * usualNanos);
-            // The usual latency is the baseline for detecting slow calls, so it must not include
-            // delays that other tenants cause. Update it only if the other tenants transferred no
-            // large messages, or are already throttled to near the minimum rate.
+            // Update this tenant's usual latency, which is the baseline for detecting slow calls.
+            // Skip the update if other tenants' large messages might have delayed the call, unless
+            // the rate limit is already near its minimum.
             if (!isBesideLarge || rate() < 2 * BYTES_PER_SECOND_MIN)
                 usualNanos += (nanos - usualNanos) / 32;
             // Calls that began before the rate limit was last lowered say nothing about the new

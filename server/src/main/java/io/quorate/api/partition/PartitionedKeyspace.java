@@ -85,13 +85,13 @@ record PartitionedKeyspace(GroupId first, Partitioner partitioner, long clusterI
     }
 
     /**
-     * Fills in the header's revision for an old client that does not know about partitions. A
-     * response merged from several partitions normally has revision 0, which such a client takes to
-     * mean an empty keyspace.
+     * Gives an old client, which does not know about partitions, a nonzero revision in the response
+     * header. A response merged from several partitions normally has revision 0, and an old client
+     * would conclude that the keyspace is empty.
      *
-     * <p>The header gets the lowest nonzero revision of any partition, if there is one. It also
-     * gets the id of that partition's consensus group, because the client's session tracks
-     * revisions by group.
+     * <p>Uses the lowest nonzero revision of any partition, if there is one. Also puts that
+     * partition's consensus group in the header, because the client's session tracks revisions by
+     * group.
      */
     private static void nameLowestRevision(
             ResponseHeader.Builder header, List<ResponseHeader> parts) {

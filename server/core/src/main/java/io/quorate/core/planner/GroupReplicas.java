@@ -70,9 +70,9 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
     }
 
     /**
-     * Whether the group is stuck waiting for a dead or stalled node in this site (data center),
-     * because the node's replica is being promoted to voter. The promotion needs that replica to
-     * catch up. Until then, the group can neither finish nor cancel a replica move.
+     * Whether the group is stuck promoting a learner to voter, because the learner's node is dead
+     * or stalled. Considers only nodes in this site (data center). Until the learner catches up,
+     * the group can neither finish nor cancel a replica move.
      */
     private boolean waitsForLostVoter(SortedSet<NodeId> voting) {
         SortedSet<NodeId> awaited = set.voters();
