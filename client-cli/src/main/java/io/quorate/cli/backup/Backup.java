@@ -57,10 +57,9 @@ final class Backup {
     }
 
     /**
-     * How long cross-group transactions are paused, at most, in the first, second and third attempt
-     * to snapshot all groups. An attempt succeeds only if the pause lasts until each member has
-     * flushed its store for the snapshot. The pause need not cover the hashing of the snapshot's
-     * files, which comes later.
+     * The time limits for pausing cross-group transactions while all groups take their snapshots.
+     * Each attempt uses the next, longer limit. The pause must last until each member has flushed
+     * its store for the snapshot, but can end before the snapshot's files are hashed.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -85,10 +84,9 @@ final class Backup {
     /**
      * Prepares a backup.
      *
-     * @param unconfirmed what to do if no majority confirms that a snapshot has all acknowledged
-     *     writes
-     * @param torn what to do if the snapshots hold a cross-group transaction in only some of its
-     *     groups
+     * @param unconfirmed what to do if a snapshot might lack acknowledged writes, because no
+     *     majority of its group confirmed that it is up to date
+     * @param torn what to do if the backup contains only part of a cross-group transaction
      */
     Backup(KvClient client, List<String> endpoints, OnFlaw unconfirmed, OnFlaw torn) {
         this.torn = torn;
@@ -174,10 +172,12 @@ final class Backup {
     }
 
     /**
-     * Returns the group's snapshot from earlier in this backup; empty if the group was deleted. If
-     * the member that took the snapshot no longer holds it, this method takes a new snapshot. It
-     * throws if the old and new snapshots differ in their cross-group transactions, because the new
-     * snapshot might then disagree with those of the other groups.
+     * Returns the group's snapshot for download; empty if the group was deleted. This is normally
+     * the snapshot that a member took earlier in this backup. If the member has lost that snapshot,
+     * takes a replacement.
+     *
+     * @throws KvException if the replacement has different cross-group transactions than the lost
+     *     snapshot. The backup could then contain only part of a transaction
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -228,10 +228,9 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // A disaster recovery can leave a transaction applied in only some of its groups. The
-            // cluster's own data then disagrees, so retrying cannot help. Assume this case if no
-            // transaction was open, and the snapshots disagree exactly as they did in the previous
-            // attempt.
+            // Stop retrying if the cluster's own data has a partly applied transaction, which a
+            // disaster recovery can leave behind. Assume so if no transaction was open, and yet the
+            // snapshots disagree exactly as they did in the previous attempt.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
@@ -313,9 +312,9 @@ final class Backup {
     /**
      * Takes a group's snapshot, unless the group was deleted.
      *
-     * <p>Only a group with a leader can confirm that the snapshot has all acknowledged writes, so
-     * this method waits for an election if there is no leader. It does not wait if the backup
-     * already contains an unconfirmed snapshot of some group.
+     * <p>Only the group's leader can confirm that the snapshot has all acknowledged writes. If the
+     * group has no leader, this method waits for an election, unless an earlier snapshot of this
+     * backup is already unconfirmed.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {

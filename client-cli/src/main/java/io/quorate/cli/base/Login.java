@@ -43,10 +43,10 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Completes a login from kvctl's contexts file with the password file that the environment
-     * names. Does so only if this login has a user but no password file, and the environment does
-     * not name a different user. Otherwise ignores the environment's password file or key file,
-     * which is probably meant for another cluster.
+     * Adds the environment's password file to this login, which comes from kvctl's contexts file.
+     * Does so only if this login has a user but no password file or key file, and the environment
+     * names the same user or no user. In all other cases the environment's credentials are probably
+     * meant for another cluster, and are ignored.
      *
      * @param variables the login from the environment variables
      */

@@ -98,8 +98,9 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
     }
 
     /**
-     * The latest epoch that a node has reached, in its state or in its log. Each restore, disaster
-     * recovery or standby promotion of the cluster begins a new epoch.
+     * The latest epoch that a node has reached, in its state or in its log. A cluster begins a new
+     * epoch when it is restored from a backup, goes through disaster recovery, or promotes a
+     * standby site.
      */
     static long epochOf(MemberFacts facts) {
         long logged = facts.getGroupsCount() == 0 ? 0 : facts.getGroups(0).getEpoch();

@@ -55,9 +55,9 @@ final class Repairs {
     }
 
     /**
-     * Whether the leader of the metadata group (group 1), which plans replica moves, would refuse
-     * to move a replica to {@code node}, because it still believes that the node is down or has a
-     * full disk.
+     * Whether the leader of the metadata group (group 1) would refuse to move a replica to {@code
+     * node}. That leader plans all replica moves, and refuses while it believes that the node is
+     * down or has a full disk.
      */
     static boolean leaderRefusesAsTarget(ClusterView cluster, Node node) {
         return placementAtLeader(cluster).stream()

@@ -193,7 +193,7 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
 
     /**
      * Describes a keyspace or partition, with its size marked as unknown. Used when its consensus
-     * group is lost, or this node has no current report from that group's leader.
+     * group has no replica left, or this node has no current report from that group's leader.
      */
     private io.quorate.v1.Keyspace withUnknownSize(KeyspaceLocation location, Keyspace lastKnown) {
         Members cluster = group.engineView().members();
@@ -204,9 +204,9 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes a keyspace whose consensus group has lost its majority, for the response to a
-     * request that deletes the keyspace. The size is marked as unknown, because the group cannot
-     * report it. Returns empty unless the keyspace is stored on a chosen subset of the members.
+     * Describes a keyspace whose consensus group has lost its majority. The size is marked as
+     * unknown, because the group cannot report it. Used in the response when such a keyspace is
+     * deleted. Returns empty unless the keyspace's replicas are assigned to selected members.
      */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()

@@ -212,9 +212,9 @@ public final class EtcdApi {
     }
 
     /**
-     * Falls back to the default keyspace when the caller's keyspace cannot be looked up. Used for
-     * the methods that touch no keys: Authenticate, AuthStatus and MemberList. There is one
-     * exception: MemberList fails if the keyspace does not exist.
+     * Falls back to the default keyspace when the lookup of the caller's keyspace fails. Only
+     * Authenticate, AuthStatus and MemberList fall back, because they touch no keys. MemberList
+     * still fails if the caller's keyspace does not exist.
      */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
@@ -264,12 +264,13 @@ public final class EtcdApi {
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // Refuse sign-ins if the group that stores the users has lost its leader, so that the
-        // client signs in at another member. etcd's Go client signs in before each new stream, and
-        // other members might not recognize an auth token from this member.
+        // Refuse sign-ins if this member knows no leader of the group that stores the users, even
+        // after an election timeout. The client then signs in at another member. This matters
+        // because etcd's Go client signs in before each new stream, and other members might reject
+        // an auth token issued here.
         //
-        // Still allow sign-ins if any user has a default keyspace of their own (a "home"). That
-        // keyspace can be in another group that still works, and its user must sign in to reach it.
+        // Do not refuse if any user has a personal default keyspace (a "home"). That keyspace can
+        // be in another group that still works, and the user must sign in to reach it.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

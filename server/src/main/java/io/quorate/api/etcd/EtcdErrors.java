@@ -85,9 +85,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (AccessErrors.isNotMember(status)) return EtcdAvailability.turnedAway().getStatus();
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // A call with an expired auth token counts as unauthenticated. Such calls get little
-        // memory, and fail as overloaded if they need more. Report an invalid token instead of the
-        // overload, so that the client signs in again.
+        // Tell a client with an expired auth token to sign in again, even if its call failed as
+        // overloaded. Such a call counts as unauthenticated, so it gets little memory and easily
+        // exceeds that limit.
         boolean hasEndedToken =
                 meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()
@@ -96,9 +96,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // On a stream, replace "no leader" with a timeout, because etcd's clients never reopen a
-        // stream that failed with "no leader". Keep the error only if the client asked for it with
-        // the require-leader header, and this member is not leaving. A member is leaving if it is
-        // shutting down, was removed or has lost its disk; its clients must reconnect elsewhere.
+        // stream that failed with "no leader". A client can opt in to "no leader" with the
+        // require-leader header. Ignore that header if this member is shutting down, was removed or
+        // has lost its disk, because the client must then reconnect to another member.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;

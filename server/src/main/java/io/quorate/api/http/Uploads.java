@@ -3,9 +3,9 @@ package io.quorate.api.http;
 import io.quorate.call.memory.RequestBudget;
 
 /**
- * Counts the bytes of HTTP request bodies that are still arriving, on all connections. These bytes
- * are limited to half of the node's memory for requests, because anyone can send them: a sender is
- * authenticated only once the body is complete. Used on the event loop.
+ * Counts the bytes of HTTP request bodies that are still arriving, on all connections. Incomplete
+ * bodies are limited to half of the node's memory for requests. The reason is that anyone can send
+ * them: the node authenticates a request only after its body is complete. Used on the event loop.
  */
 final class Uploads {
 

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Tells one client who leads an election, and again whenever that changes. Reads the leader from
- * the queue of candidates, and then watches the leader's key, or the whole queue if there is no
- * leader. Pauses while the client is not reading its responses. Runs on the event loop, except when
- * reading the queue.
+ * Streams an election's current leader to one client, and then each change of leader. The leader is
+ * the first candidate in the election's queue. To notice a change, this class watches the leader's
+ * key, or the whole queue if the queue is empty. It pauses while the client is not reading
+ * responses. Runs on the event loop, except when reading the queue.
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 

@@ -34,9 +34,9 @@ final class PartRequests {
     }
 
     /**
-     * The consensus groups of the partitions to read. If the client asks for a partition as of
-     * revision 0, that partition is left out, because it was empty then. The partition itself would
-     * take revision 0 to mean "latest".
+     * The consensus groups of the partitions to read. Omits each partition that the client wants to
+     * read at revision 0, when it was still empty. Sending that request would be wrong, because a
+     * partition takes revision 0 to mean "latest".
      */
     List<GroupId> groups() {
         return keyspace.groups().stream()

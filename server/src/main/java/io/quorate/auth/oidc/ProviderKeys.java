@@ -27,9 +27,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The public keys of an identity provider. Each is stored under its key id combined with its
- * thumbprint (a hash of the key, RFC 7638). Immutable.
+ * The public keys of an identity provider. Immutable.
  *
+ * @param byThumbprint the usable keys, indexed by key id plus thumbprint (a hash of the key, RFC
+ *     7638)
  * @param ignored the provider's unusable keys, each with the reason
  */
 public record ProviderKeys(Map<String, JWK> byThumbprint, List<String> ignored) {
