@@ -36,10 +36,10 @@ import java.util.function.Predicate;
 public final class Permit {
 
     /**
-     * The most keys whose permissions are checked when a user revokes a lease that has no owner.
-     * The limit keeps the check from blocking the event loop. To revoke a lease with more keys, a
-     * user must have write access to all keyspaces, or own the keyspace to which the lease's
-     * consensus group is dedicated.
+     * The most keys that are checked one by one for write permission when a user revokes a lease
+     * that has no owner. The limit keeps the check from blocking the event loop. Only two kinds of
+     * user may revoke such a lease if it has more keys: users who may write to all keyspaces, and,
+     * if the lease's consensus group stores only one keyspace, that keyspace's owner.
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 
@@ -248,9 +248,9 @@ public final class Permit {
     }
 
     /**
-     * Whether the caller is a tenant: a user who has been assigned its own default keyspace, and
-     * lacks the monitoring right {@code OBSERVE}. Status responses hide the size of a shared store
-     * from a tenant, because that size would reveal how much other users store.
+     * Whether the caller is a tenant: a user whose requests go to a keyspace of their own by
+     * default, and who lacks the monitoring right {@code OBSERVE}. Status responses hide the size
+     * of a shared store from a tenant, because that size would reveal how much other users store.
      */
     public boolean isTenant() {
         return authorize(

@@ -35,10 +35,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks that a user has the permissions that a gRPC request requires. The check runs before the
- * request is validated. Otherwise a validation error could reveal the existence of a keyspace that
- * the user is not allowed to see. So it works on the raw request, in which keyspaces are given by
- * name. {@link RequiredPermissions} applies the same rules later, to the state machine's commands.
+ * Checks that a user has the permissions that a gRPC request requires. The check works on the raw
+ * request, before validation, because a validation error could reveal that a keyspace exists to a
+ * user who is not allowed to see it. {@link RequiredPermissions} applies the same rules later, to
+ * the state machine's commands.
  *
  * @param group the consensus group or quorum keyspace that the call is for
  */
@@ -126,11 +126,11 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
 
     /**
      * Whether the user may call {@code SkipRevisions}, which raises a consensus group's revision.
-     * That requires write permission on at least one key.
+     * The user needs write permission on at least one key.
      *
-     * <p>Tenants are users who have their own ("home") keyspace and no access to the default
-     * keyspace. They are refused in the group that stores the default keyspace (group 1), because
-     * the call would raise that keyspace's revision too.
+     * <p>A tenant, who has a keyspace of their own and no access to the default keyspace, must not
+     * raise the default keyspace's revision. So a tenant may not make this call to the group that
+     * stores the default keyspace (group 1).
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -146,9 +146,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether a user with the backup permission is making this read to back up a quorum
-     * (leaderless) keyspace. The backup uses such reads to find a replica that has all writes. They
-     * need no read permission, because the backup reveals all keys anyway.
+     * Whether this read is part of a backup of a quorum (leaderless) keyspace, and the user has the
+     * backup permission. A backup makes such reads to find a replica that has all writes. These
+     * reads need no read permission, because the backup reveals all keys anyway.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);

@@ -44,8 +44,8 @@ record BackupManifest(
         List<Fork> forks) {
 
     /**
-     * An inclusive range of sequence numbers: the backups that hold writes which the cluster lost
-     * when its disks were reverted to an older state.
+     * A range of backups that contain writes which the cluster later lost, because its disks were
+     * reverted to an older state. Both ends are sequence numbers of backups, and are inclusive.
      */
     record Fork(long first, long last) {
 
@@ -126,8 +126,9 @@ record BackupManifest(
     }
 
     /**
-     * Whether this backup has a higher revision in some group than {@code other}, which maps group
-     * numbers to revisions.
+     * Whether any consensus group has a higher revision in this backup than in {@code other}.
+     *
+     * @param other a revision for each group, keyed by group number
      */
     boolean isAheadOf(SortedMap<Integer, Long> other) {
         return revision > other.get(Groups.FIRST)

@@ -36,9 +36,9 @@ public record StoredBackups(List<Summary> all, Optional<Summary> newest) {
     /**
      * The cluster that a backup was taken from.
      *
-     * @param lineage the cluster's timelines, oldest first. Each restore or failover begins a new
-     *     timeline, and the backup belongs to the last timeline in the list. Empty if the cluster
-     *     version was below 10
+     * @param lineage the timelines of the cluster's data, oldest first. Each restore or failover
+     *     begins a new timeline, and the backup belongs to the last one. The list is empty if the
+     *     cluster version (the feature level that all members support) was below 10
      * @param revisions the revision of each consensus group in the backup, keyed by group number
      */
     public record Source(

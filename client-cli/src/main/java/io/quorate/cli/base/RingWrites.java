@@ -143,9 +143,9 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call, and retries it after OVERLOADED as long as other calls keep succeeding. This
-     * writer's concurrent calls share the user's rate limit, so OVERLOADED may only mean that the
-     * other calls used up the allowance first.
+     * Makes a call. If the call fails with OVERLOADED while another of this writer's calls
+     * succeeds, retries it. The concurrent calls share the user's rate limit, so this call has
+     * probably just lost the race for that limit.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

@@ -24,9 +24,9 @@ final class LostData {
         List<Finding> findings = new ArrayList<>();
         SortedMap<String, List<GroupState>> byKeyspace = new TreeMap<>();
         for (GroupState group : cluster.groups(group -> !group.isFirst() && group.hasNoCopy())) {
-            // Report the group as lost only if all members that should have a replica are up,
-            // because a member that is down might still have its replica. For such a member, the
-            // doctor first advises starting it, or replacing it if it is gone for good.
+            // A member that is down might still have its replica. So report the group as lost only
+            // if all members that should have a replica are up. Until then, the doctor advises the
+            // operator to start or replace the member that is down.
             boolean isFinal =
                     group.holders().stream()
                             .allMatch(id ->
@@ -137,9 +137,9 @@ final class LostData {
     }
 
     /**
-     * Advice to start each stopped node that still has a replica of a lost group, according to its
-     * {@code kvd --inspect} report. Keys can be exported only from a running node. Empty if there
-     * is no such node.
+     * Advises the operator to start each stopped node that still has a replica of a lost group,
+     * because keys can be exported only from a running node. The reports of {@code kvd --inspect}
+     * show which nodes have such a replica. Returns an empty string if no node does.
      */
     private static String otherCopies(ClusterView cluster, List<GroupState> groups) {
         var text = new StringBuilder();
@@ -158,10 +158,10 @@ final class LostData {
     }
 
     /**
-     * The keyspaces that could hold a half-applied transaction after the {@code lost} consensus
-     * groups have lost their data. These are the keyspaces of each surviving group that shared a
-     * transaction with a lost group, plus the keyspaces of all lost groups. Empty if there is no
-     * such surviving group.
+     * The keyspaces in which a cross-group transaction could be half applied, because the {@code
+     * lost} consensus groups have lost their part of it. Empty if no surviving group shared a
+     * transaction with a lost group. Otherwise, lists the keyspaces of those surviving groups and
+     * of all lost groups.
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
@@ -194,10 +194,10 @@ final class LostData {
     /**
      * The repair step that puts a leaderless (quorum) keyspace back into service after data loss.
      *
-     * <p>The step has extra actions if a disaster recovery excluded a node from the cluster while a
-     * replica was being moved off that node. The node can no longer hand over its keys, but the
-     * keyspace waits for them as long as the node runs. The step then exports the node's keys (if
-     * possible), stops the node, recovers the keyspace, and imports the exported keys.
+     * <p>A node can be cut off from the cluster, for example by a disaster recovery, before it has
+     * handed its keys over to a new replica. The keyspace waits for those keys as long as that node
+     * runs. So the step stops the node before it recovers the keyspace. If possible, the step
+     * exports the node's keys first, and imports them at the end.
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

@@ -64,9 +64,10 @@ final class EtcdLockWaiter {
     private long written;
 
     /**
-     * The create revision of the queue entry that this call is taking over; 0 if there is none.
-     * Calls with the same lease share one entry. If that entry reaches the front of the queue and
-     * another call wrote it last, this call takes the entry over by writing it again.
+     * The create revision of the lock's queue entry if this call has had to rewrite that entry;
+     * otherwise 0. Calls with the same lease share one entry, and only its last writer may remove
+     * it. So if another call wrote the entry last, this call rewrites it before reporting the lock
+     * as held.
      */
     private long seenFirst;
 

@@ -61,8 +61,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private long heldBytes;
 
     /**
-     * How many bytes of buffered events are not yet charged to {@link #partial}, the memory limit
-     * for watches that are waiting for the rest of a revision's events.
+     * The bytes of buffered events that are not yet counted in {@link #partial}. A watch buffers a
+     * revision's events until all of them have arrived, and {@code partial} limits the memory of
+     * these buffers.
      */
     private long unreportedBytes;
 

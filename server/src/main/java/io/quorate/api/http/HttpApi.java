@@ -46,9 +46,9 @@ interface HttpApi {
      * Reads an HTTP header, to be copied into gRPC metadata. Throws unless the value is printable
      * ASCII.
      *
-     * <p>An overlong value is truncated to fit into the metadata. The result is one byte longer
-     * than the limit for an authorization header, so that authentication still refuses the value
-     * and logs it as a bad credential.
+     * <p>A very long value is truncated to fit into the metadata. The truncated value is still one
+     * byte too long for an authorization header, so that authentication refuses it and logs a bad
+     * credential.
      */
     static Optional<String> header(HttpRequest request, String name) {
         return Optional.ofNullable(request.headers().get(name)).map(value -> checked(name, value));

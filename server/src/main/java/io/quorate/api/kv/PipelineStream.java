@@ -36,16 +36,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
-     * Replaces {@link #PENDING_BYTES_MAX} once the node has used half of its memory for requests.
-     * The server then stops reading this stream much sooner, so that clients that stream batches
-     * are slowed down before other calls fail for lack of memory.
+     * The lower limit that replaces {@link #PENDING_BYTES_MAX} once the node's memory for requests
+     * is more than half full. It slows down clients that stream batches before other calls fail for
+     * lack of memory.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
-     * Gets wait while the client has this many bytes of unread results. The limit is small because
-     * this call can share one gRPC stream with the client's calls to other consensus groups. A
-     * large backlog here would delay the results of those calls.
+     * The limit on the bytes of results that the client has not read yet. At the limit, further
+     * gets wait. The limit is small because this call can share one gRPC stream with the client's
+     * calls to other consensus groups, and a large backlog would delay those calls.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 
@@ -86,9 +86,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The started gets that can wait until there is memory for their result. They read their keys
-     * in request order, which is also the order in which results are sent. Otherwise a later get
-     * could take the memory that an earlier get needs, and neither result could be sent.
+     * The started gets whose reads can be postponed while memory for results is short. These gets
+     * read their keys in request order, because results are sent in that order. If a later get read
+     * first, its result could take the memory that an earlier get needs, and neither result could
+     * be sent.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -298,8 +299,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      * consistency level.
      *
      * <p>A bounded-staleness get or a get at a past revision reads at once. All other gets wait
-     * until there is memory for their result. They read in request order, so that none of them sees
-     * an older state than the previous one.
+     * until there is memory for their result. The waiting gets read in request order, so that a
+     * later get never sees older data than an earlier get.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;

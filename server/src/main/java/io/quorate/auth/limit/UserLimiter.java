@@ -16,8 +16,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Enforces the per-user limits at the client port. A forwarded call was already counted by the
- * member that received it. Runs on the event loop.
+ * Enforces the per-user limits on calls that arrive at the client port. Calls that another member
+ * forwards are not counted here, because that member has already counted them. Runs on the event
+ * loop.
  */
 public final class UserLimiter {
 
