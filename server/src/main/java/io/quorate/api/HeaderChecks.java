@@ -22,9 +22,10 @@ import java.util.function.Supplier;
  * The checks that refuse a call by its headers alone, before the caller is authenticated. Runs on
  * the event loop.
  *
- * @param lostDisk supplies the error to send if this node has lost its disk. In a cluster that was
- *     restored from a backup, such a node also comes back with the wrong cluster id. The node sends
- *     this error rather than "wrong cluster", which would hide the real cause
+ * @param lostDisk supplies the error to send if this node has lost its disk. This error takes
+ *     precedence over "wrong cluster", which would hide the real cause. Both errors apply if the
+ *     cluster was once restored from a backup, because the node then restarts with the wrong
+ *     cluster id
  * @param isBeforeEpoch tests whether this node's epoch is lower than an epoch that a client has
  *     seen. The epoch rises each time the cluster is restored or a standby site is promoted
  * @param pausedNanos supplies an upper bound on how long the current request has waited in its

@@ -176,9 +176,9 @@ public final class CallAuthorizer {
      * Delays an UNAUTHENTICATED error until this node has fetched the latest users from the leader,
      * so that the client's retry can succeed. {@code then} sends the error. Thread-safe.
      *
-     * <p>The error can be caused by stale data on this node. A forwarded call carries the number of
-     * times that its user has signed out, and the receiving member refuses the call if that number
-     * is outdated. Only callers with an API key or a certificate get the delay, because those
+     * <p>This node causes such an error itself if it has missed a user's sign-out. It then forwards
+     * the user's calls with an outdated count of sign-outs, and the receiving member refuses them.
+     * The error is delayed only for callers with an API key or a certificate, because those
      * credentials stay valid after a sign-out.
      */
     public void prepareRetry(Runnable then) {
@@ -288,9 +288,9 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Refuse the "open" flag if this node is configured to reject anonymous callers. The flag
-        // turns authentication on and gives anonymous callers the root role, so that they can
-        // create the first users. On such a node, nobody could then get in.
+        // The "open" flag turns authentication on and gives anonymous callers the root role, so
+        // that they can create the first users. Refuse the flag if this node is configured to
+        // reject anonymous callers, because everyone would then be locked out.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());

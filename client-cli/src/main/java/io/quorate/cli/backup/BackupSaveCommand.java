@@ -196,13 +196,13 @@ final class BackupSaveCommand extends Subcommand {
     }
 
     /**
-     * Throws if a restore or failover happened during the backup. Each of these events begins a new
+     * Throws if a restore or failover happened during the backup. Either event begins a new
      * timeline of the cluster's data (a {@code History}).
      *
-     * <p>The backup belongs to the current timeline if the list of timelines has not changed, or if
-     * the backup's revision is above the revision at which that timeline began. Comparing revisions
-     * alone would reject some valid backups, because losing a consensus group begins a timeline
-     * without raising the revision.
+     * <p>A revision above the start of the current timeline shows that the backup belongs to that
+     * timeline. A valid backup can fail this test, because the loss of a consensus group begins a
+     * timeline without raising the revision. So an unchanged list of timelines is also accepted as
+     * proof.
      *
      * @param before the cluster's list of timelines, read before the backup began
      */

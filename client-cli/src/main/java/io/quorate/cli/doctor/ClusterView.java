@@ -117,9 +117,9 @@ final class ClusterView {
     /**
      * Whether a node has answered the doctor and still takes part in replication.
      *
-     * <p>Even a node that was removed from the cluster can take part, by voting and by transferring
-     * its data. A removed node no longer takes part if it is fenced (serves only eventually
-     * consistent reads), or if it has missed a disaster recovery or a standby site's promotion.
+     * <p>A node that was removed from the cluster can still take part: it can vote and transfer its
+     * data. That ends when the removed node is fenced (restricted to eventually consistent reads),
+     * or when it misses a disaster recovery or the promotion of a standby site.
      */
     boolean takesPart(Node node) {
         return node.isUp()
@@ -158,9 +158,9 @@ final class ClusterView {
     }
 
     /**
-     * Whether the log of the metadata group (group 1) has any entry on the node with the newest
-     * member list. That group stores the member list, so a node with an empty log knows only the
-     * cluster's initial members.
+     * Whether the node with the newest member list has any entry in the log of group 1, the
+     * consensus group that stores that list. Without an entry, the node knows only the cluster's
+     * initial members.
      */
     boolean hasLog() {
         return !groups.isEmpty() && census.reference().getGroups(0).getLastIndex() > 0;

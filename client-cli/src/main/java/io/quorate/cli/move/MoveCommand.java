@@ -102,10 +102,10 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // Even a read can have an unknown outcome: reading a lease's TTL goes through the
-            // consensus log, like a write. The exit code chosen here is for a command that changed
-            // no key. So use UNREACHABLE, because OUTCOME_UNKNOWN would say that keys may have
-            // changed.
+            // This exit code is used only if the command changed no key, so it must not be
+            // OUTCOME_UNKNOWN, which says that keys may have changed. Use UNREACHABLE instead. The
+            // case arises because even a read can have an unknown outcome: reading a lease's TTL
+            // goes through the consensus log, like a write.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

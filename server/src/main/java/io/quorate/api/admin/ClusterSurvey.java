@@ -123,8 +123,9 @@ final class ClusterSurvey {
     /**
      * The availability of a quorum (leaderless) keyspace.
      *
-     * <p>Nodes on older releases do not report which quorum keyspaces they serve. Such a node
-     * counts as serving if its replica has finished joining, unless {@code peers} says otherwise.
+     * <p>A node on an older release does not report which quorum keyspaces it serves. This method
+     * assumes that such a node serves the keyspace if its replica has finished joining, unless
+     * {@code peers} shows that the replica is not serving.
      *
      * @param ring the keyspace's replicas
      * @param peers what the local replica knows about the other replicas; empty if there is no

@@ -106,8 +106,8 @@ record DiagnosticsService(StatusBuilder status, GroupsService groups, LocalGroup
 
     /**
      * Whether this node's replica of a group has been moved to another node. Disaster recovery must
-     * not count on such a replica, because this node deletes it as soon as the end of the move is
-     * committed.
+     * not rely on the old replica that remains here, because this node deletes it as soon as the
+     * group commits the last step of the move.
      */
     private static boolean hasMovedAway(ServedGroup group, Directory directory) {
         return directory

@@ -93,9 +93,9 @@ record StatusBuilder(
     /**
      * Lists the members, with only their names and client addresses filled in.
      *
-     * @param port a keyspace's name, or empty for the normal client addresses. A member can serve
-     *     etcd's API for a keyspace on a dedicated port. If a keyspace is named, the list has the
-     *     addresses of those ports, and an empty address for a member that has no such port
+     * @param port selects the addresses to list. If empty, lists the normal client addresses. If it
+     *     names a keyspace, lists each member's dedicated etcd port for that keyspace. A member
+     *     without such a port gets an empty address
      */
     List<Member> clientAddresses(Optional<String> port) {
         List<Member> members = new ArrayList<>();
@@ -201,10 +201,11 @@ record StatusBuilder(
     }
 
     /**
-     * The phase of this group's membership change. The metadata group (group 1) reports the phase
-     * for the whole cluster, so it reports "settled" only after this node's other groups have
-     * completed the change too. It does not wait for groups that have replicas on only some
-     * members.
+     * The phase of this consensus group's membership change.
+     *
+     * <p>Group 1 stores the member list, so its phase stands for the whole cluster. It reports
+     * "settled" only after this node's other groups have completed the change too. Groups with
+     * replicas on only some members do not delay that report.
      */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of etcd's KV service. Each becomes the matching call of Quorate's API, which {@link
- * EtcdCall#ask} passes to the dispatcher. Runs on the event loop.
+ * Implements etcd's KV service. Translates each call into the matching call of Quorate's API, and
+ * makes that call within this process through {@link EtcdCall#ask}. Runs on the event loop.
  */
 final class EtcdKv {
 

@@ -31,13 +31,14 @@ import java.util.function.Supplier;
 
 /**
  * Forwards one client's call to the leader, and relays the leader's responses and errors back
- * unchanged. Each side is read only as fast as the other side accepts messages. Runs on the event
- * loop.
+ * unchanged. Reads from each side only as fast as the other side accepts messages. Runs on the
+ * event loop.
  *
  * <p>Relayed responses count toward this node's memory limit for responses that clients have not
- * read yet. When that memory is short, a large unary response is left at the leader until there is
- * room. A read-only stream is ended instead, and the client resumes it. Pausing the stream would
- * not help, because the leader sends up to a full flow-control window in advance.
+ * read yet. When that memory is short, a unary call waits for room before it fetches a large
+ * response from the leader. A read-only stream cannot save memory by waiting, because the leader
+ * sends up to a full flow-control window in advance. So this node ends such a stream, and the
+ * client resumes it.
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -51,10 +52,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long STALL_MILLIS_MAX = 500;
 
     /**
-     * How long this node waits for enough free memory to receive a large response from the leader.
-     * After this time, the call fails. The wait is limited because this node already buffers the
-     * first bytes of the response, and many waiting calls together could fill its memory for unread
-     * responses.
+     * How long a call waits for enough free memory to receive a large response from the leader,
+     * before the call fails. Each waiting call already buffers the first bytes of its response.
+     * Without this timeout, many waiting calls could use up the node's memory for unread responses.
      */
     private static final long ROOM_SECONDS_MAX = 20;
 
@@ -145,9 +145,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Makes this call report "no leader" to the client when the target replica answers with a "not
-     * leader" redirect. Such redirects are common while replicas are being moved, and every client
-     * retries after "no leader".
+     * Makes this call replace a "not leader" redirect from the target with a "no leader" error,
+     * which every client retries. Such redirects are common while replicas move between members.
      */
     void hideRedirects() {
         hidesRedirects = true;
@@ -328,9 +327,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /**
      * The error for a forwarded call that the leader has not answered.
      *
-     * <p>If a stream of writes has reached the leader, its unanswered writes might have taken
-     * effect. Such a stream ends with the plain gRPC status, because Quorate's error details would
-     * make the client assume that those writes had no effect.
+     * <p>A stream of writes that has reached the leader ends with a plain gRPC status, without
+     * Quorate's error details. The client would take those details to mean that its unanswered
+     * writes had no effect, but the leader might have applied them.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;

@@ -96,9 +96,9 @@ final class Exchange {
     /**
      * Translates an HTTP request into an API call, and starts the call.
      *
-     * @param body the request's body. The caller has already charged the body's size to the node's
-     *     memory limit for requests. This class releases that charge once the parsed request is
-     *     charged instead
+     * @param body the request's body. The caller has already counted its size against the node's
+     *     memory limit for requests. This class releases those bytes once the parsed request is
+     *     counted in their place
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, Attributes connection) {
