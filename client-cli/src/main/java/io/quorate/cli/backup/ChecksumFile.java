@@ -29,9 +29,9 @@ final class ChecksumFile {
 
     /**
      * Finds a backup's SHA-256 in the lines of a checksum file. If the file has only one hash,
-     * returns that hash, with or without a file name. Otherwise returns the hash on the line that
-     * contains the backup's name. The name may include a path, and may come before the hash, as
-     * {@code openssl} and BSD tools write it.
+     * returns that hash, whatever else its line says. Otherwise returns the hash on the line that
+     * contains the backup's name. On that line, the name can follow a directory path, and can come
+     * before the hash, as in the output of {@code openssl} and BSD tools.
      */
     static Optional<String> hashOf(String name, List<String> lines) {
         List<String> all = hashes(lines);

@@ -35,9 +35,9 @@ final class Import {
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The highest revision to which {@link #skipRevisions} advances this cluster when it doubles
-     * etcd's revision as a safety margin. If etcd's revision is already this high, there is no
-     * margin: the cluster advances to etcd's revision plus one.
+     * Caps the safety margin that {@link #skipRevisions} adds after an import from etcd. That
+     * method advances this cluster to twice etcd's revision, or to this cap if that is lower. It
+     * always advances the cluster to at least etcd's revision plus one.
      */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
@@ -131,10 +131,9 @@ final class Import {
     }
 
     /**
-     * Lets a resumed import remember which keys it wrote before the interruption, by rereading the
-     * source up to the checkpoint. This matters when the keyspace's values are sets: if one of
-     * those keys occurs again later in the source, the import must add to the key's set instead of
-     * replacing the set.
+     * Rereads the source up to the checkpoint, so that a resumed import learns which keys it has
+     * already written. This matters in a keyspace whose values are sets. If such a key occurs again
+     * later in the source, the import must add to the key's set, not replace it.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());
@@ -200,8 +199,8 @@ final class Import {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
             // Skip to twice the dump's revision, as a safety margin. etcd's clients might have seen
-            // revisions higher than the dump's, because etcd could have kept accepting writes to
-            // keys outside the dump.
+            // later revisions, because writes to keys outside the dump could have continued after
+            // the dump was taken.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

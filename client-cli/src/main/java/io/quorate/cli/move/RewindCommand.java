@@ -63,9 +63,9 @@ public final class RewindCommand extends MoveCommand {
                     "UNSUPPORTED",
                     "each partition has revisions of its own: give a prefix with a"
                             + " whole partition key");
-        // Refuse a revision from before the keyspace was created. Such revisions exist only in the
-        // first consensus group, where several keyspaces share one revision counter. Any other
-        // group is created together with its keyspace.
+        // Refuse a revision that is older than the keyspace. Only group 1 has such revisions,
+        // because several keyspaces share its revision counter. Every other consensus group is
+        // created together with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
             return refuseUnchanged("KEYSPACE_NOT_FOUND", why);

@@ -43,9 +43,9 @@ final class Promotions {
     }
 
     /**
-     * Makes a request, and returns empty on any error except PERMISSION_DENIED. Errors are expected
-     * during a standby promotion or disaster recovery, because members restart and then reject
-     * older auth tokens.
+     * Makes a request, and returns its response, or empty if the request fails. Failures are
+     * expected during a standby promotion or disaster recovery, because members restart and then
+     * reject older auth tokens. Only PERMISSION_DENIED is rethrown.
      */
     private static <T> Optional<T> answerOf(Supplier<T> ask) {
         try {
@@ -57,13 +57,13 @@ final class Promotions {
     }
 
     /**
-     * Tests whether a member still accepts the client's auth token, by running {@code call} against
-     * that member. Returns false if the member answers {@code NOT_CONFIRMED}, which means here that
-     * the member cannot verify the token. Rethrows any other error.
+     * Runs {@code call} against a member, to test whether the member still accepts the client's
+     * auth token. Returns false if the member answers {@code NOT_CONFIRMED}, which means here that
+     * it cannot verify the token. Rethrows any other error.
      *
-     * <p>A token that was issued while the cluster had no leader becomes invalid when the issuing
-     * member restarts. Members restart during a disaster recovery, so kvctl makes this test before
-     * retrying a failed disaster recovery.
+     * <p>kvctl makes this test before it retries a failed disaster recovery, because members
+     * restart during an attempt. A member's restart invalidates the tokens that the member issued
+     * while the cluster had no leader.
      */
     static boolean acceptsToken(Runnable call) {
         try {

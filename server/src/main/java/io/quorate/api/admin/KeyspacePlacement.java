@@ -54,13 +54,14 @@ record KeyspacePlacement(
     }
 
     /**
-     * Makes the revisions of a new consensus group start above {@code floor}, and above the
-     * revisions of any deleted keyspace with the same name. A {@code floor} of 0 means that the
-     * client asked for no minimum.
+     * Makes a new consensus group's revisions start above {@code floor}. They also start above the
+     * revisions of any deleted keyspace that had the new keyspace's name.
      *
-     * <p>Before cluster version {@link ClusterVersion#WITH_REVISION_MARKS}, revisions cannot be
-     * raised. This method then returns {@code route} unchanged, or throws a gRPC error if the
-     * client asked for a minimum.
+     * <p>This needs cluster version {@link ClusterVersion#WITH_REVISION_MARKS}. In an older
+     * cluster, the method throws a gRPC error if {@code floor} is set, and otherwise returns {@code
+     * route} unchanged.
+     *
+     * @param floor the minimum revision that the client asked for, or 0 for none
      */
     Route.InGroup aboveOldRevisions(Route.InGroup route, long floor) {
         if (floor == 0 && group.state().clusterVersion() < ClusterVersion.WITH_REVISION_MARKS)
@@ -128,15 +129,15 @@ record KeyspacePlacement(
 
     /**
      * The members that can hold a replica of a quorum (leaderless) keyspace. Normally these are the
-     * cluster's voting members. If the cluster places replicas on selected members ("placement"),
-     * two more rules apply:
+     * cluster's voting members. Two more rules apply if the cluster uses placement, the feature
+     * that assigns replicas to selected members:
      *
      * <ul>
      *   <li>A learner (non-voting member) of the primary site qualifies too, if it already holds a
      *       replica of this keyspace or has room for one.
-     *   <li>A member is left out if it is being drained, or if it is down and holds no replica of
-     *       this keyspace. This rule is skipped if it would leave fewer members than the cluster
-     *       has voters.
+     *   <li>Members that are being drained are left out. So are members that are down and hold no
+     *       replica of this keyspace. But nobody is left out if the result would be smaller than
+     *       the number of voting members.
      * </ul>
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {

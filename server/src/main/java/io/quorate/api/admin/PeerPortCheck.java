@@ -8,9 +8,9 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 
 /**
- * Refuses to turn authentication on while any member accepts peer connections without TLS from
- * other machines. Anyone who reaches such a peer port could impersonate a member, and thereby any
- * user. Runs on the event loop.
+ * Refuses to turn authentication on while any member's peer port has no TLS and is open to other
+ * machines. Anyone who reaches such a port could impersonate a member, and thereby any user. Runs
+ * on the event loop.
  */
 public record PeerPortCheck(ServedGroup first, GrpcErrors failures, ClusterSurveyor surveyor)
         implements AuthService.Precondition {

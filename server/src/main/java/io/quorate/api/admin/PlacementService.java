@@ -210,12 +210,12 @@ record PlacementService(
     }
 
     /**
-     * Throws a gRPC error if a consensus group that runs on all members has not caught up with the
-     * cluster's latest membership change.
+     * Throws a gRPC error if the consensus group should run on all members, but has not yet caught
+     * up with the cluster's latest membership change.
      *
-     * <p>Call this before giving such a group a fixed number of replicas. That step starts by
-     * recording every cluster member as a replica of the group, which would be wrong for a member
-     * that has not joined the group yet.
+     * <p>Call this before switching a group from all members to a fixed number of replicas. The
+     * switch first records every cluster member as a replica of the group. That record would be
+     * wrong if a member had not joined the group yet.
      */
     private void requireAllMembers(GroupId id) {
         if (directory()

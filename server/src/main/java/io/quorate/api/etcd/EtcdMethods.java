@@ -91,9 +91,9 @@ public final class EtcdMethods {
     }
 
     /**
-     * Whether this method must work even if the call's keyspace cannot be determined. Clients call
-     * such methods before they sign in, so the node cannot look up their user's default keyspace
-     * yet.
+     * Whether this method must work even if the call's keyspace is unknown. That is so for the
+     * methods that clients call before they sign in, such as {@code Authenticate}. The node does
+     * not know the user yet, so it cannot look up the user's default keyspace.
      */
     static boolean needsNoKeyspace(MethodDescriptor<?, ?> method) {
         return BEFORE_SIGN_IN.contains(method.getBareMethodName());
@@ -152,9 +152,9 @@ public final class EtcdMethods {
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
-        // Streams (watches, lease renewals) also count as read-only, because clients resume a
-        // broken stream by themselves. So do the methods for hashes, alarms and defragmentation,
-        // because they change nothing in Quorate.
+        // Two more kinds of method count as read-only. Streams (watches, lease renewals) count
+        // because clients resume a broken stream by themselves. The methods for hashes, alarms and
+        // defragmentation count because they change nothing in Quorate.
         boolean isRead =
                 isReadOnly(method)
                         || !method.getType().serverSendsOneMessage()

@@ -30,15 +30,16 @@ import java.util.function.LongSupplier;
 final class RenewalStreams {
 
     /**
-     * How often open streams are checked. This class closes a stream only at a check, even if the
-     * stream has just opened. That delay slows down clients that reconnect immediately.
+     * The interval between checks for streams that must be closed. Even a new stream that this
+     * member cannot serve stays open until the next check. This keeps clients from reconnecting in
+     * a tight loop.
      */
     static final long CHECK_MILLIS = 50;
 
     /**
      * The fraction of a lease's TTL for which a renewal may go unanswered before the stream is
-     * closed. The value leaves the client time to renew at another member. A client sends its
-     * renewal after a third of the TTL, and needs up to a second to switch to a new stream.
+     * closed. The client must still have time to renew at another member. It has already waited a
+     * third of the TTL before sending the renewal, and needs up to a second to open a new stream.
      */
     private static final double UNANSWERED_SHARE_MAX = 0.4;
 
@@ -123,19 +124,20 @@ final class RenewalStreams {
         }
 
         /**
-         * How long a renewal may go unanswered before the stream is closed.
+         * How long a renewal may go unanswered before the stream is closed. The first case that
+         * applies sets the limit:
          *
-         * <p>The limit is short if a network partition is likely, that is, if this node seems cut
-         * off or the metadata group (group 1) has lost its leader. The metadata group has the
-         * shortest timeouts, so it notices a network partition first. The short limit is still
-         * above zero, because the lease may be stored in another group that still works.
-         *
-         * <p>Otherwise the limit is a fraction of the shortest lease TTL on the stream, but at
-         * least twice the time that an election can take.
-         *
-         * <p>The TTL is unknown until the first successful renewal. Until then, a stream that this
-         * node serves itself has no limit. A stream that this node forwards is limited to twice the
-         * time that an election can take, because the other member could hang.
+         * <ul>
+         *   <li>A network partition is likely: this node seems cut off, or the metadata group
+         *       (group 1) has lost its leader. That group has the shortest timeouts, so it notices
+         *       first. The limit is short, but not zero, because the lease might be in a group that
+         *       still works.
+         *   <li>A renewal has succeeded, so a TTL is known. The limit is a fraction of the shortest
+         *       TTL on the stream, but at least twice the time that an election can take.
+         *   <li>This node forwards the stream to another member, which could hang. The limit is
+         *       twice the time that an election can take.
+         *   <li>Otherwise there is no limit.
+         * </ul>
          */
         private long unansweredNanosMax() {
             if (first.isCutOff()) return first.electionNanos() / 10;

@@ -25,9 +25,11 @@ final class TxnParser {
     }
 
     /**
-     * @param listMax the maximum length of each of this transaction's three lists: compare, success
-     *     and failure. As in etcd, the limit for a nested transaction is {@code listMax} minus the
-     *     length of the longest of these lists
+     * Parses a transaction, which can be nested in another.
+     *
+     * @param listMax the maximum length of each of the transaction's lists: compare, success and
+     *     failure. As in etcd, nesting lowers the limit: an inner transaction gets {@code listMax}
+     *     minus the length of the outer transaction's longest list
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();

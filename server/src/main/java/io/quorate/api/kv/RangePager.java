@@ -69,9 +69,9 @@ final class RangePager {
     private final Bytes end;
 
     /**
-     * If nonzero, this read returns only one page, and this is the page's size limit in bytes. A
-     * range read that spans partitions fetches such single pages from each partition, and merges
-     * them.
+     * The page's size limit in bytes if this read returns only one page; 0 for an ordinary read.
+     * One-page reads serve a range that spans partitions: the caller fetches a page from each
+     * partition and merges the pages.
      */
     private final int bytesMax;
 
@@ -255,8 +255,8 @@ final class RangePager {
     }
 
     /**
-     * Opens a cursor at the current position. A sorted range is read from its start again, skipping
-     * the keys already sent.
+     * Opens a cursor at the first key not yet sent. For a sorted read, the cursor reads the range
+     * from its start again, and skips the keys already sent.
      */
     private RangeCursor open(Source from) {
         RangeCursor opened = rangeAt(from, next);
@@ -265,10 +265,11 @@ final class RangePager {
     }
 
     /**
-     * Frees resources while the client is not reading. If the client has stalled for long, or the
-     * node has too many store snapshots open, closes this read's cursor and its snapshot. Otherwise
-     * closes only the cursor. A sorted read keeps even its cursor in that case, because reopening
-     * the cursor would read the range from its start again.
+     * Frees resources while the client is not reading. Closes both the cursor and the store
+     * snapshot if the stall is long, or if the node has too many snapshots open.
+     *
+     * <p>Otherwise the snapshot stays open, and only an unsorted read closes its cursor. A sorted
+     * read keeps its cursor, because a new cursor would have to read the whole range again.
      */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;

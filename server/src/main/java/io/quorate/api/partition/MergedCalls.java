@@ -25,8 +25,8 @@ final class MergedCalls {
     private MergedCalls() {}
 
     /**
-     * Deletes a range, one partition at a time. The session token from each partition's response is
-     * passed to the next, so the final token covers all the deletes.
+     * Deletes a range, one partition at a time. Each request carries the session token from the
+     * previous partition's response, so the final token covers all the deletes.
      */
     static void delete(
             SplitCall<DeleteResponse> call, PartitionedKeyspace keyspace, DeleteRequest request) {
@@ -103,10 +103,10 @@ final class MergedCalls {
     /**
      * Adds up the partitions' descriptions into one description of the keyspace.
      *
-     * <p>The header's revision is the sum of the partitions' revisions, and so is at least the
-     * revision of each partition. Older clients depend on this. They consider their cache of a
-     * partition current once the cache reaches the header's revision, so a lower revision could
-     * make a stale cache look current.
+     * <p>The header's revision is the sum of the partitions' revisions, so no partition has a
+     * higher revision. Older clients depend on this: they treat their cache of a partition as
+     * current once it reaches the header's revision. A lower revision in the header could make a
+     * stale cache look current.
      */
     private static KeyspaceResponse sum(
             PartitionedKeyspace keyspace, List<KeyspaceResponse> parts) {

@@ -27,12 +27,13 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Serves the {@code Pipeline} RPC, a stream of batches of operations, for a quorum (leaderless)
- * keyspace. Runs on the event loop.
+ * Serves the streaming {@code Pipeline} RPC for a quorum (leaderless) keyspace. Runs on the event
+ * loop.
  *
- * <p>For such a keyspace, a stream carries exactly one batch, whose operations run independently
- * and in any order. A second batch would have to wait for the first, so its writes could time out
- * while waiting and yet take effect afterwards.
+ * <p>The RPC normally carries many batches of operations, but here it carries exactly one. The
+ * batch's operations run independently and in any order. A second batch is not allowed because it
+ * would have to wait for the first. Its writes could time out during that wait, and still take
+ * effect afterwards.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 
@@ -78,8 +79,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // refuse() checks isBegun too. The check here only avoids building an exception, with its
-        // costly stack trace, at the end of every normal stream.
+        // This check of isBegun repeats the one in refuse(). It saves building an exception, with
+        // its costly stack trace, at the end of every normal stream.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 

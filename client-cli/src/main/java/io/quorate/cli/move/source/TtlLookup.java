@@ -49,10 +49,10 @@ public interface TtlLookup {
     }
 
     /**
-     * Finds the TTL of a key whose lease the source store did not find. The lease may have ended
-     * after the key was read, so this method reads the key again. If the key is gone, it counts as
-     * expired. If the key now has another lease, the result is that lease's TTL, or unknown if that
-     * lease is not found either.
+     * Finds a key's TTL after the source store has reported the key's lease as not found. The lease
+     * might have ended since the key was read, so this method reads the key again. A key that is
+     * gone counts as expired. A key that now has a different lease gets the new lease's TTL. If the
+     * new lease is not found either, the TTL is unknown.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());

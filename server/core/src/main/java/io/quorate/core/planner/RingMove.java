@@ -7,10 +7,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A change in progress to a ring (the replica set of a leaderless keyspace), described as a move of
- * replicas between nodes.
+ * A change to the replica set (ring) of a quorum keyspace, described as replicas that move between
+ * nodes. The change is still in progress.
  *
- * @param sources the nodes that hold the ring's data
+ * @param sources the nodes that hold the keyspace's data
  * @param leaving the source nodes that will give up their replicas
  * @param joining the nodes that will receive a copy of the data
  */

@@ -83,10 +83,10 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // Choose the replica's new node. The candidates are the nodes that spread the group
-            // over the most zones and hosts. A repair is urgent, so it takes any candidate that is
-            // not busy with other moves. Any other move insists on a candidate that hosts the
-            // fewest replicas, and waits if all of those candidates are busy.
+            // Choose the replica's new node among the candidates: the nodes that would spread the
+            // group over the most zones and hosts. A repair is urgent, so it takes any candidate
+            // that is not busy with other moves. Every other move waits until one of the candidates
+            // with the fewest replicas is free.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =
