@@ -94,9 +94,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * One step for each fault, without duplicates. Picks the fault's first step, but skips "start
-     * the stopped members" if there is an alternative. Those members might fail to start, so the
-     * operator needs to see the alternative and what data it would lose.
+     * One repair step for each fault, without duplicates. Picks the first step that is not "start
+     * the stopped members", or that step if the fault has no other. Stopped members might fail to
+     * start, so the operator needs to see the alternative and what data it would lose.
      */
     private List<Step> firstSteps() {
         return findings.stream()
@@ -181,9 +181,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * Changes the advice for a lost keyspace if the replicas of the metadata group (group 1) have
-     * diverged: the operator must repair that divergence first. Recovering a keyspace needs a write
-     * to the metadata group, which accepts no writes while its replicas differ.
+     * Replaces the steps for recovering a lost keyspace with steps that repair the metadata group
+     * (group 1), if that group's replicas have diverged. Recovering a keyspace needs a write to the
+     * metadata group, which accepts no writes while its replicas differ.
      */
     private static Finding afterDivision(ClusterView cluster, Finding finding) {
         boolean isLost =

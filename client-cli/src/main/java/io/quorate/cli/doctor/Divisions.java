@@ -166,9 +166,9 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // If the number of voters is even, add a member instead of replacing one. A replacement
-        // could end in a tie between two states, because the new member does not always receive the
-        // chosen state: it sometimes rebuilds its state from the log.
+        // With an even number of voters, add a member to make the number odd. Replacing a member
+        // could leave the voters split evenly between two states, because a new member sometimes
+        // rebuilds its state from the log instead of copying the chosen state.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

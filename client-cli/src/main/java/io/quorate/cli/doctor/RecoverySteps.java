@@ -15,10 +15,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     Step step() {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
-        // Disaster recovery can leave quorum (leaderless) keyspaces empty, so add advice on
-        // refilling them from a backup. Omit that advice for 'kvd --sole-survivor', where the
-        // operator must run 'keyspace recover' before refilling. A later run of the doctor
-        // recommends both steps.
+        // Disaster recovery can leave quorum (leaderless) keyspaces empty, so advise refilling them
+        // from a backup. After 'kvd --sole-survivor', refilling works only once the operator has
+        // run 'kvctl keyspace recover'. In that case, leave the advice to the doctor's next run.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -102,9 +101,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
-        // The restarts above turned off the scrub (the background scan for corruption). Some
-        // members have rows that are wrong but pass their checksums, and only the scrub stops those
-        // rows from being served. So restart those members again, with the scrub on.
+        // Turn the scrub (the background scan for corruption) back on, by a second restart, at the
+        // members whose wrong rows pass their checksums. Only the scrub keeps a member from serving
+        // such rows.
         actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
@@ -152,9 +151,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The surviving members to send the disaster recovery command to. Prefers members that have
-     * heard of every node whose addition to the cluster was unfinished ({@link #neverAdded}). The
-     * command names those nodes, and a member refuses a command that names an unknown node.
+     * The surviving members to send the disaster recovery command to. The command names the nodes
+     * that were still joining the cluster ({@link #neverAdded}), and a member refuses the command
+     * if it does not know one of those nodes. So this method prefers members that know them all.
      */
     private List<Node> coordinators() {
         List<Node> informed =
@@ -169,10 +168,10 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
      * The ids of the nodes that the disaster recovery command declares lost. Normally these are the
      * nodes in {@code stopped}, which the operator is told to stop first.
      *
-     * <p>If {@code stopped} is empty, looks at the groups that have lost their majority, and
-     * returns their voters that are no longer cluster members. This fallback is skipped if the
-     * cluster has had a disaster recovery before. The new command could then name the same nodes as
-     * the old command, and be mistaken for a retry.
+     * <p>If {@code stopped} is empty, returns the former members that are still voters in a group
+     * without a majority. But after an earlier disaster recovery, returns no ids instead: the
+     * earlier command might have named the same former members, and the cluster would mistake the
+     * new command for a retry.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

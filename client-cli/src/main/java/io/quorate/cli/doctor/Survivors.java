@@ -109,10 +109,10 @@ final class Survivors {
     }
 
     /**
-     * Whether the operator should leave a node running during disaster recovery, although the node
-     * is not a survivor. True for the running nodes of any standby site to which the survivors do
-     * not belong. The recovery command asks those nodes whether they have newer data than the
-     * survivors.
+     * Whether the operator should leave this node running during disaster recovery, although the
+     * cluster continues without it. True for a running node in a standby site other than the
+     * survivors' site. The disaster recovery command asks such nodes whether they have newer data
+     * than the survivors.
      */
     boolean keepsRunning(Node node) {
         String nodeSite = cluster.siteOf(node);
@@ -180,11 +180,12 @@ final class Survivors {
     }
 
     /**
-     * Plans to export a consensus group's keys before disaster recovery, because no survivor has a
-     * usable replica of the group. Returns false if no export is possible.
+     * Plans to save a consensus group's keys by exporting them before disaster recovery. Called
+     * when no surviving member has a usable replica of the group. Returns false if no export is
+     * possible.
      *
-     * <p>The export reads from a running member that cannot be part of the recovered cluster, for
-     * example because its write-ahead log has a gap. The export lacks any writes that this member
+     * <p>The keys are read from a member that still runs but cannot stay in the cluster, for
+     * example because its write-ahead log has a gap. The export misses any writes that this member
      * has not applied.
      */
     private boolean rescues(GroupState group) {
@@ -220,9 +221,9 @@ final class Survivors {
     }
 
     /**
-     * Whether a consensus group can restart from this replica after disaster recovery. The
-     * replica's log must not be empty. With {@code kvd --sole-survivor}, the replica's RocksDB
-     * store must also be able to open, or the group would stay stopped.
+     * Whether a consensus group can restart from this replica after disaster recovery. That needs a
+     * non-empty log. Disaster recovery by {@code kvd --sole-survivor} also needs a RocksDB store
+     * that can be opened; otherwise the group would stay stopped.
      */
     private boolean canGoOn(GroupReplicaFacts replica) {
         boolean opens =
@@ -242,9 +243,9 @@ final class Survivors {
     }
 
     /**
-     * The largest number of revisions by which a replica on a non-surviving node is ahead of {@code
-     * source}, the replica from which the group would restart. Also updates {@link #staleLogs} and
-     * {@link #needsForce}.
+     * Compares the replicas that disaster recovery would discard with {@code source}, the replica
+     * from which the group would restart. Returns how many revisions the newest discarded replica
+     * is ahead. Also updates {@link #staleLogs} and {@link #needsForce}.
      */
     private long compareOthers(GroupState group, GroupReplicaFacts source) {
         long most = 0;

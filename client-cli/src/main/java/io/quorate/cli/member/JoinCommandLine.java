@@ -27,10 +27,9 @@ final class JoinCommandLine {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The site (data center) name of a node started without {@code --site}. If this is a cluster's
-     * only site, kvctl treats the cluster as having no sites. The case arises after disaster
-     * recovery with {@code kvd --sole-survivor}, when even a cluster without sites reports this
-     * name.
+     * The site (data center) name of a node started without {@code --site}. A cluster that reports
+     * only this site is treated as having no sites. A cluster without sites reports this name after
+     * disaster recovery with {@code kvd --sole-survivor}.
      */
     private static final String DEFAULT_SITE = "default";
 

@@ -45,8 +45,9 @@ final class ClusterTtlLookup implements TtlLookup {
     }
 
     /**
-     * The TTL for a lease that was not found. If this user can see all leases, the lease has
-     * expired. Otherwise the lease may belong to another user, so its TTL is unknown.
+     * The TTL of a lease that the cluster did not find. If kvctl's user is allowed to see all
+     * leases, the lease must have expired, so the TTL is zero. Otherwise the lease might exist and
+     * belong to another user, so the TTL is unknown.
      */
     @Override
     public KeyTtl ofHiddenLease(long lease) {

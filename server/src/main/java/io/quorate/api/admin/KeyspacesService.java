@@ -121,9 +121,9 @@ record KeyspacesService(
         Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
-                    // Check that the name is free before choosing members for the partitions. If
-                    // the keyspace already exists, its own replicas might fill the members, and the
-                    // client would get the misleading error "no room" instead of "exists".
+                    // Check that the name is free before choosing members for the partitions. An
+                    // existing keyspace of this name might take up the members' remaining capacity.
+                    // The client would then get the misleading error "no room" instead of "exists".
                     catalog.requireNoPartitions(keyspace.getName());
                     List<Route.InGroup> groups =
                             placement
@@ -188,9 +188,9 @@ record KeyspacesService(
     }
 
     /**
-     * Creates a keyspace that has its own consensus group or is leaderless. Creation depends on the
-     * cluster's version, which a member that has just started might not know yet. So this method
-     * first catches up by a linearizable read.
+     * Creates a keyspace that is leaderless or has its own consensus group. First makes a
+     * linearizable read, so that this member knows the current cluster version. The version decides
+     * which features are allowed, and a member that has just started might not know it yet.
      */
     private void createOutsideFirstGroup(
             CreateKeyspaceRequest request,
@@ -328,9 +328,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps {@code call} to replace the keyspace description in its response with {@code keyspace}.
-     * The original description wrongly shows zero keys. It comes from the metadata group, which
-     * does not count the keys stored in other consensus groups.
+     * Wraps {@code call} so that its response describes the keyspace as {@code keyspace} does.
+     * Otherwise the response would wrongly show zero keys: the metadata group builds the response,
+     * and does not count keys that other consensus groups store.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {

@@ -28,10 +28,10 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // Give the ordinary health check to a caller of the default keyspace, and to a caller that
-        // presents a node's certificate and names no keyspace. A node, unlike a user, has no
-        // default keyspace of its own. Looking for one could also make the health check wait for
-        // the consensus group that stores the users.
+        // Use the ordinary health check if the call is for the cluster's default keyspace. Use it
+        // also if the call names no keyspace and comes with a node's certificate. Only users have
+        // personal default keyspaces, so a node's call skips that lookup, which could block on the
+        // consensus group that stores the users.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);

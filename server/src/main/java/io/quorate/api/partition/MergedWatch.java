@@ -31,9 +31,8 @@ final class MergedWatch {
     private final SortedMap<GroupId, Long> through = new TreeMap<>();
 
     /**
-     * The partitions that have responded since this set was last cleared. The set is cleared
-     * whenever it holds all watched partitions. At that moment the client can be told that the
-     * whole watch has made progress.
+     * The partitions that have responded in the current round. A round ends when every watched
+     * partition has responded. The client can then be told that the whole watch has made progress.
      */
     private final Set<GroupId> heard = new HashSet<>();
 
@@ -93,9 +92,9 @@ final class MergedWatch {
     }
 
     /**
-     * Relays one partition's response to the client, with a resume token for all partitions. Drops
-     * some responses that have no events: the client would take such a response to mean that every
-     * partition is up to date, which may not be true yet.
+     * Relays one partition's response to the client, and adds a token for resuming the watch on all
+     * partitions. Drops a progress notification (a response without events) while other partitions
+     * have yet to respond, because the client would conclude that every partition is up to date.
      */
     private void pass(GroupId group, WatchResponse response) {
         through.put(group, response.getThrough());

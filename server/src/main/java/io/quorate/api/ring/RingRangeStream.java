@@ -50,8 +50,8 @@ final class RingRangeStream {
 
     /**
      * How many keys the next read asks for, if the range has a delimiter. Normally twice the number
-     * of results that the previous read produced. With the delimiter "/", the keys "a/1" and "a/2"
-     * produce one result, "a/".
+     * of entries listed from the previous read. An entry is a key or a common prefix: with the
+     * delimiter "/", the keys "a/1" and "a/2" are listed as the one entry "a/".
      */
     private int keysAhead = KEYS_AFTER_FOLDER;
 
@@ -174,8 +174,8 @@ final class RingRangeStream {
             unlisted = name.successor();
         }
         keysAhead = Math.clamp(2L * firsts.size(), KEYS_AFTER_FOLDER, KEYS_BETWEEN_FOLDERS_MAX);
-        // A page of only deleted keys does not show how many keys share a prefix such as "a/". So
-        // ask for the maximum number of keys in the next read.
+        // The read found only deleted keys, so there are no results from which to estimate the next
+        // read's size. Ask for the maximum number of keys.
         if (items.isEmpty()) keysAhead = KEYS_BETWEEN_FOLDERS_MAX;
         return firsts;
     }
