@@ -59,10 +59,10 @@ final class RoutingHeaders {
         // If the keyspace is in another group, group 1 returns an error that tells the client which
         // header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // Never route the Java client's request to a quorum (leaderless) keyspace. Send it to the
-        // default group, whose error tells the client that this is a quorum keyspace. Only after
-        // that error does the client send the quorum options and version vectors that such a
-        // keyspace requires.
+        // If the Java client addresses a quorum (leaderless) keyspace here, route the request to
+        // the default keyspace's group instead. That group returns an error, from which the client
+        // learns that the keyspace is a quorum keyspace. Only then does the client send the quorum
+        // options and version vectors that the keyspace requires.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }
 

@@ -72,8 +72,8 @@ public final class KeyspaceSelector {
     }
 
     /**
-     * The error for a keyspace that could not be selected. If the call names a keyspace that does
-     * not exist, only a user who may see all keyspaces gets "not found". Other users get an access
+     * The error for a keyspace that could not be selected. A nonexistent keyspace is reported as
+     * "not found" only to users who are allowed to see all keyspaces. Other users get an access
      * error, so that they cannot find out which names exist.
      */
     private StatusRuntimeException whyNot(Optional<String> named) {

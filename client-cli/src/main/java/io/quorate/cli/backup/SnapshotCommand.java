@@ -185,8 +185,8 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Prints why the backup may lack acknowledged writes. Skipped with JSON output, where standard
-     * error must hold only one line.
+     * Prints the reasons why the backup might be missing acknowledged writes. Prints nothing if the
+     * output format is JSON, because standard error must then hold only one line.
      */
     private void printDoubts(Backup backup) {
         if (wantsJson()) return;

@@ -126,9 +126,9 @@ final class BurstClient {
     }
 
     /**
-     * Whether to make this write large, as every second write is in an overload test. An overloaded
-     * leader might refuse a large write, yet have room for the small write that follows. The test
-     * checks that the small write does not overtake the large one even then.
+     * Whether to make this write large. An overload test alternates large and small writes, because
+     * an overloaded leader might refuse a large write yet have room for the next, small write. The
+     * test checks that the writes still take effect in order.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

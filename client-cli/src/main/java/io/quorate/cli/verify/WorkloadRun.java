@@ -33,10 +33,10 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * Limits the memory that recorded range reads use. A run ends early once its range reads have
-     * covered {@code PAIRS_PER_OPERATION * operationsMax} keys in total. Recording and checking a
-     * range read takes about 300 bytes for each key in its range, or half as much for an absent
-     * key.
+     * The number of keys that range reads may cover, per operation that the run allows. A run ends
+     * early once its range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys in
+     * total. This limits memory: each covered key takes about 300 bytes to record and check, or
+     * half as much if the key is absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 

@@ -63,9 +63,9 @@ final class MultiTxnParts {
     }
 
     /**
-     * The compares and operations of a transaction that concern one keyspace in one consensus
-     * group. The client's request has one part per keyspace. Normally each part becomes one piece.
-     * The part for a partitioned keyspace becomes one piece for each partition that it touches.
+     * A transaction's compares and operations for one keyspace in one consensus group. The client's
+     * request has one part per keyspace, and normally each part becomes one piece. If the keyspace
+     * is partitioned, the part becomes one piece for each partition that it touches.
      *
      * @param position the index of the original part in the request
      * @param compares for each compare of {@code txn}, its index in the original part

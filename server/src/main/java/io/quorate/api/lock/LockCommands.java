@@ -82,9 +82,10 @@ final class LockCommands {
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
-        // Delete the key only if it is a queue entry, that is, attached to the lease whose id is in
-        // its name. A name without a lease id is never an entry. For such a name, make the
-        // transaction fail: require a create revision of 0 here, and of at least 1 below.
+        // Delete the key only if it is a real queue entry: its name contains a lease id, and the
+        // key is attached to that lease. If the name has no lease id, make the transaction fail
+        // with two contradictory compares: the create revision must be 0, and must also equal the
+        // fencing token's revision, which is at least 1.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
         if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
@@ -120,10 +121,10 @@ final class LockCommands {
     }
 
     /**
-     * Returns a "stale fencing token" error if the transaction of a {@link #proclaim} command
-     * failed, and otherwise returns {@code outcome}. That command changes an election leader's
-     * value. It fails if the leader's key is no longer attached to the leader's lease. The leader
-     * has then left the election, just as if its key had been deleted.
+     * Converts the outcome of a {@link #proclaim} command, which changes an election leader's
+     * value. A failed transaction becomes a "stale fencing token" error, and any other outcome is
+     * returned unchanged. The transaction fails if the leader's key is no longer attached to the
+     * leader's lease, which counts as leaving the election.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

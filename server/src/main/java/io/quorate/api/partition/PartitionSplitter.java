@@ -69,9 +69,9 @@ public final class PartitionSplitter implements CallSplitter {
     /**
      * How to serve one call.
      *
-     * @param chargedTo the group whose quota the call uses; for a split call, the group of
-     *     partition 0. The node limits how much memory each group uses for merging responses, and
-     *     how many requests to partitions each group has outstanding
+     * @param chargedTo the group whose limits the call counts toward; for a split call, the group
+     *     of partition 0. Each group has a limit on memory for merging responses, and a limit on
+     *     outstanding requests to partitions
      */
     private record Plan<A>(GroupId chargedTo, Consumer<SplitCall<A>> serve) {}
 
@@ -317,9 +317,9 @@ public final class PartitionSplitter implements CallSplitter {
     }
 
     /**
-     * Throws a gRPC error if the request is an exactly-once write, because such a write cannot be
-     * rerouted to another partition. A partition recognizes a retried write by the client's id, and
-     * the client has registered that id only with the partition that it addressed.
+     * Rejects an exactly-once write with a gRPC error, because such a write cannot be rerouted to
+     * another partition. A partition needs the client's id to recognize a retry, and the client has
+     * registered its id only with the partition that it addressed.
      */
     static void requireUnnumbered(RequestContext context) {
         if (context.getClientId() != 0)

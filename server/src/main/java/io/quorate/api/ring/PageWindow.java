@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 final class PageWindow {
 
     /**
-     * Further page reads wait once the pages being fetched are estimated to total this many bytes.
-     * A page can arrive from several replicas, so the limit is low enough that three copies of
-     * every page fit within the node's memory limit for requests.
+     * The limit on the estimated total size of the pages being fetched. At the limit, further page
+     * reads wait. Several replicas can each send the same page, so three times this value must fit
+     * within the node's memory limit for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 

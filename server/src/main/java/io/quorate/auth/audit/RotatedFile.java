@@ -61,8 +61,8 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // Remember the inode that the path had before the file was opened. If the file was rotated
-        // in between, the next append sees a different inode and reopens the path.
+        // Remember the inode that was looked up before the open. If the file was rotated between
+        // the lookup and the open, the next append sees a different inode and reopens the path.
         identity = before;
         return opened;
     }

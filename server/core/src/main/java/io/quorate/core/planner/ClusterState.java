@@ -31,11 +31,12 @@ public record ClusterState(
         SortedMap<GroupId, Long> ringBytes) {
 
     /**
-     * A consensus group whose replicas the planner places, as reported by the group's leader.
+     * The state of a consensus group, as reported by the group's leader. The planner decides which
+     * nodes hold this group's replicas.
      *
      * @param bytes the size of the group's store
-     * @param voters the nodes that vote in the group now. The intended voters are in the group's
-     *     {@code ReplicaSet}, and the two differ until the group has carried out a change
+     * @param voters the nodes that vote in the group now. While the voters are being changed, this
+     *     set differs from the intended voters in the group's {@code ReplicaSet}
      */
     public record Group(NodeId leader, long bytes, SortedSet<NodeId> voters) {}
 
@@ -87,10 +88,9 @@ public record ClusterState(
     }
 
     /**
-     * Orders nodes so that the last node is the best one to take a replica or a vote away from.
-     * Less healthy nodes sort later. Among equally healthy nodes, a node that is being drained
-     * sorts later. If nodes still tie, the last is the one whose removal leaves the others spread
-     * over the most zones and hosts.
+     * Orders nodes so that the best candidate to lose its replica or its vote comes last. Less
+     * healthy nodes sort later. Among equally healthy nodes, draining nodes sort later. If nodes
+     * still tie, a node sorts later if the other nodes span more zones and hosts without it.
      */
     Comparator<NodeId> byRemovalOrder(Collection<NodeId> among) {
         return Comparator.comparing(this::health)

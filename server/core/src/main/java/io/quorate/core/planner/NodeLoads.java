@@ -76,10 +76,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A leaderless keyspace's replicas cannot move while any node that holds the keyspace is
-        // down or removed. Do not count such a stalled move toward the per-node limit on concurrent
-        // moves (MOVES_MAX). Otherwise it could block the moves that replace the absent node in
-        // other keyspaces.
+        // A move of a leaderless keyspace's replica stalls while any node that holds the keyspace
+        // is down or removed. Do not count a stalled move toward the per-node limit on concurrent
+        // moves (MOVES_MAX). Otherwise the stalled move could keep other keyspaces from replacing
+        // their replicas on the absent node.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);
