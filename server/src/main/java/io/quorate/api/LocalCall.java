@@ -40,9 +40,9 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         void ended(Optional<StatusRuntimeException> failure);
 
         /**
-         * Whether the caller can accept another response now. After returning false, the caller
-         * must invoke {@link #ready} as soon as it can accept responses again. Implementations of
-         * {@code isReady} must be thread-safe.
+         * Whether the caller can accept another response now. An implementation must be
+         * thread-safe. If it returns false, it must later call {@link #ready}, as soon as it can
+         * accept responses again.
          */
         default boolean isReady() {
             return true;

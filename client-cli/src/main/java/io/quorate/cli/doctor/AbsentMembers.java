@@ -282,9 +282,9 @@ final class AbsentMembers {
 
     /**
      * Whether a removed member now runs as a separate cluster (split brain), because an operator
-     * ran disaster recovery on that member. Each disaster recovery starts a new timeline with its
-     * own id. So a forked member is one that knows a leader, but whose latest timeline id is
-     * unknown to this cluster.
+     * ran disaster recovery on that member. Each disaster recovery gives the data a new timeline
+     * id. So the member has split off if it has a leader, and this cluster does not know the
+     * member's latest timeline id.
      */
     private static boolean hasForked(ClusterView cluster, Node node) {
         List<Long> own = node.facts().getHistoriesList();

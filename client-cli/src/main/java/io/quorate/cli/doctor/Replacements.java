@@ -92,9 +92,9 @@ final class Replacements {
     }
 
     /**
-     * Whether a member has stopped accepting log entries to prepare for a failover to a standby
-     * site, although the cluster still has a majority. The failover is not needed and will never
-     * happen, so the member is stuck and must be replaced.
+     * Whether a member is stuck waiting for a failover to a standby site, and must be replaced. To
+     * prepare for the failover, the member has stopped accepting log entries. But the cluster still
+     * has a majority, so the failover will never happen.
      */
     private static boolean isStranded(ClusterView cluster, Node node) {
         return node.facts().getFrozen()
@@ -117,20 +117,19 @@ final class Replacements {
                 cluster.rings(
                         ring -> ring.holders().contains(old.id()) || !ring.leavers().isEmpty())) {
             if (ring.holders().contains(old.id())) ring.lossWithOnly(others).ifPresent(losses::add);
-            // Add --force if this quorum keyspace is missing W (its write quorum) or more replicas,
-            // counting those that were already missing. An acknowledged write could have been
-            // stored on only those replicas, so the leader would refuse the membership change
-            // without --force.
+            // Add --force if at least W replicas of this quorum keyspace are missing, where W is
+            // its write quorum. An acknowledged write might exist only on the missing replicas, so
+            // the leader refuses the membership change without --force.
             forces |=
                     ring.w() > 1
                             && ring.location().getCopies() - ring.complete().size() >= ring.w();
         }
         var commands = new Commands(cluster);
         List<Action> actions = new ArrayList<>(Commands.stop(List.of(old)));
-        // If a consensus group that runs on all members has no intact replica left, remove the lost
-        // member instead of replacing it. A replacement would give the group an empty but undamaged
-        // replica. That would keep 'keyspace recover' from discarding the group, because the
-        // command requires all replicas to be damaged.
+        // Remove the lost member instead of replacing it if a consensus group that runs on all
+        // members has no intact replica left. 'keyspace recover' must discard that group later, and
+        // does so only if all its replicas are damaged. A replacement member would add an empty,
+        // undamaged replica, and so block that command.
         boolean removes = lostGroups.stream().anyMatch(group -> !group.isPlaced());
         String id = commands.newName(old.id());
         String address = old.listing().getPeerAddress();

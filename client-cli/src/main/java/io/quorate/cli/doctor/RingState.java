@@ -81,9 +81,9 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the keyspace must wait for an unavailable replica that was leaving the replica set.
-     * The wait is needed if none of the available replicas still has every write that it
-     * acknowledged. The leaving replica might then hold the only complete copy of the keys.
+     * Whether the keyspace must wait for an unavailable replica that has yet to hand over its keys
+     * and leave the replica set. The keyspace waits if every available replica has lost or not yet
+     * received some writes, because the leaving replica might hold the only complete copy.
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()

@@ -86,8 +86,8 @@ final class Export implements AutoCloseable {
                         : state.map(keyspaceState ->
                                         latest.keyspaces().holdHistory(keyspaceState.keyspace()))
                                 .filter(HistoryHold::isHeld);
-        // Read the current revision again, now that the hold above blocks compaction. The revision
-        // that was read before the hold could already be compacted.
+        // Read the current revision again, now that this export blocks compaction. The revision
+        // that was read earlier could have been compacted in the meantime.
         if (hold.isPresent()) now = readHeader(prefix);
         head =
                 new ExportHeader(
@@ -143,19 +143,19 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // An export of a quorum keyspace or of several partitions has no single revision, so the
-        // file's last key cannot be checked. Rely on hasSameSource above, which detects a wipe,
-        // restore, standby promotion or disaster recovery since the export began. That check needs
-        // a header field that files from older releases lack. Resume such a file only at epoch 0,
-        // that is, if the cluster has never had a restore, standby promotion or disaster recovery.
+        // An export of a quorum keyspace or of several partitions has no single revision at which
+        // to check the file's last key. So only hasSameSource above can detect that the data was
+        // replaced since the export began, by a wipe, restore, standby promotion or disaster
+        // recovery. Files from older releases lack the header field for that check. Resume such a
+        // file only if the cluster has never had a restore, promotion or recovery (epoch 0).
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }
 
     /**
-     * Whether the cluster still agrees with the last key of a partly written export file. Reads
-     * that key at the export's revision, and compares the values. A mismatch means that the cluster
-     * was wiped and set up again under the same cluster id.
+     * Whether the last key of a partly written export file has the same value in the cluster, at
+     * the export's revision. A mismatch means that the cluster was wiped and set up again under the
+     * same cluster id.
      */
     private boolean hasLastKeyOf(PartialExport done) {
         try {

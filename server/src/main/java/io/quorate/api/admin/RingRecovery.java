@@ -72,9 +72,9 @@ record RingRecovery(GroupContext context, ServedGroup first) {
      * The commands that make the keyspace stop waiting for {@code leavers}, removed replicas that
      * have not handed over their keys. Those keys are abandoned.
      *
-     * <p>The first command starts a new timeline of the cluster's data, as a restore does. This
-     * protects the last backup that has the abandoned keys, because the pruning of old backups
-     * keeps the last backup of the old timeline.
+     * <p>The first command protects the last backup that still has those keys. The command starts a
+     * new timeline of the cluster's data, as a restore does. When old backups are pruned, the last
+     * backup of the old timeline is kept.
      */
     private List<Command> plan(KeyspaceLocation home, List<NodeId> leavers) {
         List<Command> commands = new ArrayList<>();

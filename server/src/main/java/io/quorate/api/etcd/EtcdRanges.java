@@ -34,8 +34,9 @@ final class EtcdRanges {
     private static final int KEY_OVERHEAD_BYTES = 40;
 
     /**
-     * If the key-value pairs in a page of a multi-page read average fewer bytes than this, they are
-     * kept in serialized form to save heap. Serializing larger pairs would save hardly any heap.
+     * The size below which key-value pairs count as small. A multi-page read saves heap by keeping
+     * a page serialized if the page's pairs are small on average. Serializing larger pairs would
+     * save hardly any heap.
      */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 

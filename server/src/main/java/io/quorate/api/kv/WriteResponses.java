@@ -92,8 +92,9 @@ record WriteResponses(ResponseHeaders headers) {
     }
 
     /**
-     * Builds a transaction's result. The request supplies the key of each put: the outcome holds
-     * the value that a put overwrote, but not its key.
+     * Builds a transaction's result. The result of a put can include the key-value pair that the
+     * put overwrote. The outcome holds only that pair's value, so the key is taken from the
+     * request.
      */
     static TxnResult result(io.quorate.v1.Txn request, Outcome.Txn done) {
         boolean succeeded = done.branch() == Outcome.Branch.SUCCESS;

@@ -68,9 +68,9 @@ final class OldClientCalls {
     }
 
     /**
-     * Whether a get needs special handling, because it might return revision 0 to an old client.
-     * Such a client would take the whole keyspace to be empty. Always false for an eventually
-     * consistent get, which is allowed to see a stale, empty state, and must work without a leader.
+     * Whether a get might return revision 0 to an old client, which would conclude that the whole
+     * keyspace is empty. Such a get needs special handling. An eventually consistent get is exempt,
+     * because it is allowed to see a stale, empty state, and must work without a leader.
      */
     private boolean mayShowRevisionZero(PartitionedKeyspace keyspace, GetRequest get) {
         return !get.getContext().getKnowsPartitions()
@@ -122,8 +122,8 @@ final class OldClientCalls {
     }
 
     /**
-     * Has each partition compare the state hashes of its replicas, and responds with the most
-     * severe result. If all partitions have the same verdict, responds with partition 0's result.
+     * Asks each partition to compare the state hashes of its replicas, and responds with the worst
+     * result. If all partitions have the same verdict, responds with partition 0's result.
      */
     private static void compareAll(
             SplitCall<CompareDigestsResponse> call, PartitionedKeyspace keyspace) {

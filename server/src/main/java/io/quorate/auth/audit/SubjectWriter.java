@@ -25,9 +25,9 @@ import java.util.Set;
 final class SubjectWriter {
 
     /**
-     * The names of the request fields that are written to the audit log, unless this class has
-     * special code for the request's type. All other fields are left out, because a newly added
-     * field might hold a stored value or a secret.
+     * The request fields that may appear in the audit log. All other fields are left out, because a
+     * newly added field might hold a stored value or a secret. This list does not apply to the
+     * request types for which this class has special code.
      */
     private static final Set<String> NAMING =
             Set.of(

@@ -23,8 +23,8 @@ import java.util.Optional;
 public record JwtVerifier(OidcSettings settings, InstantSource clock) {
 
     /**
-     * The limits on a user's name and roles are low, because both are copied into every log entry
-     * that the user writes.
+     * The size limit of a user's name. This limit and {@link #ROLES_MAX} are low, because the name
+     * and the roles are copied into every log entry that the user writes.
      */
     private static final int NAME_BYTES_MAX = 255;
 

@@ -103,8 +103,9 @@ public final class ExportMarkers {
     }
 
     /**
-     * A name for a lease that is unique in the dump: the number of the current export, and the
-     * lease's id. Two exports in one dump may use the same id for different leases.
+     * Returns a lease name that is unique within the dump file. The name combines the number of the
+     * current export with the lease's id, because two exports in one file can use the same id for
+     * different leases.
      */
     String leaseName(String id) {
         return id.isEmpty() ? id : exports + "/" + id;

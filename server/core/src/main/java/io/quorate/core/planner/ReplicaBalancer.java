@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
 /**
- * Plans the moves that only improve the placement of healthy groups: into more zones and hosts, off
- * full disks, and toward equal numbers of replicas on all nodes.
+ * Plans the replica moves that improve the placement of healthy groups. These moves spread a group
+ * over more zones and hosts, relieve full disks, and even out the number of replicas per node.
  */
 final class ReplicaBalancer {
 
@@ -100,10 +100,10 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // Source nodes that are reserved for a postponed move. The loop fills the emptiest nodes
-        // first, but postpones a move whose source or target is busy with other moves. Without the
-        // reservation, the source could give its spare replica to a fuller node now, and that
-        // replica would have to move again later.
+        // The source nodes of moves that must wait, because the source or the target is busy. The
+        // loop fills the emptiest targets first, and later targets must not use these sources.
+        // Otherwise a fuller target could take the spare replica now, and that replica would have
+        // to move again later.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
@@ -137,9 +137,9 @@ final class ReplicaBalancer {
     }
 
     /**
-     * Begins the best of the offered moves. Considers only the source nodes with the most replicas,
-     * and picks the smallest replica offered by those nodes. Returns false if there is no offer, or
-     * if all of those nodes are busy with other moves.
+     * Begins one of the offered moves: the move of the smallest replica from the source nodes that
+     * have the most replicas. Returns false if there is no offer, or if all those source nodes are
+     * busy with other moves.
      */
     private boolean takeBest(List<WantedMove> offers, NodeId to) {
         ToIntFunction<WantedMove> ofSource = offer -> loads.replicas(offer.from().orElseThrow());
