@@ -24,8 +24,9 @@ final class KeyspaceSelection {
     private final boolean isPossible;
 
     /**
-     * The selected keyspace's name. Initially the value of the keyspace header; without that
-     * header, it becomes the user's own default ("home") keyspace after authentication.
+     * The name of the keyspace for requests that name none. It comes from the call's keyspace
+     * header. Without that header, it is empty until authentication, and then names the user's own
+     * default ("home") keyspace, if the user has one.
      */
     private Optional<String> name;
 
@@ -36,9 +37,9 @@ final class KeyspaceSelection {
     private boolean isMisrouted;
 
     /**
-     * Whether the latest request must be refused, with an error that tells the client to name the
-     * keyspace. True if the request named no keyspace, and went to the default consensus group
-     * although the selected keyspace is stored in another group.
+     * Whether to refuse the latest request and tell the client to name the keyspace. True if the
+     * request named no keyspace and therefore went to the wrong consensus group: to the default
+     * group, while the caller's keyspace is stored in another.
      */
     private boolean needsName;
 
@@ -49,9 +50,10 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Whether this call needs the step that selects a keyspace. True if the call has the keyspace
-     * header, or if any user has their own default ("home") keyspace. Always false on the peer
-     * port, and for methods that do not operate in a keyspace.
+     * Whether a request that names no keyspace might belong in a keyspace other than the cluster's
+     * default. True if the call has the keyspace header, or if any user has their own default
+     * ("home") keyspace. Always false on the peer port, and for methods that do not operate in a
+     * keyspace.
      */
     boolean isPossible() {
         return isPossible;

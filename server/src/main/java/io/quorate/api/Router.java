@@ -170,9 +170,9 @@ public final class Router {
     }
 
     /**
-     * Decides which node serves a call that needs no further splitting by partition: either a whole
-     * call, or one partition's part of a call. Applies the rules listed at {@link #route}, except
-     * rule 1 (splitting) and rule 3 (calls that another member has forwarded).
+     * Decides which node serves a call within one consensus group. The call is either a client's
+     * whole call, or the part of a split call that belongs to one partition. Applies the rules
+     * listed at {@link #route}, except those for splitting a call and for forwarded calls.
      */
     <Q, A> CallRoute<Q, A> routeInGroup(
             MethodSpec<Q> spec,
@@ -271,9 +271,9 @@ public final class Router {
     }
 
     /**
-     * Whether to forward this call to the leader, given that its method normally needs the leader.
-     * Usually true. The main exception is a Pipeline RPC (a stream of batches of reads and writes)
-     * whose first batch has only gets. This node serves such a stream itself.
+     * Whether to forward a call of a leader-only method to the leader. Usually true. The main
+     * exception is the Pipeline RPC, which streams batches of reads and writes: if the first batch
+     * has only gets, this node serves the stream itself.
      */
     private boolean needsLeader(MethodDescriptor<?, ?> method, GroupId group, Object first) {
         boolean onlyReads =
@@ -379,9 +379,10 @@ public final class Router {
      * Chooses a call's consensus group before the request's body is read. Returns {@code named} if
      * the client chooses groups itself, as the Java client does, and otherwise {@code selected}.
      *
-     * @param named the group that the call's headers name, or group 1 if they name no group
-     * @param selected the group that stores the caller's keyspace. That keyspace is selected by a
-     *     header or by the port of an etcd call, and otherwise is the user's own default keyspace
+     * @param named the group named in the call's headers; by default the metadata group (group 1)
+     * @param selected the group that stores the caller's keyspace. A header can select that
+     *     keyspace, and so can the port on which an etcd call arrives. Otherwise it is the user's
+     *     own default keyspace
      */
     static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
         return RoutingHeaders.isRoutedByClient(headers) ? named : selected;
@@ -389,8 +390,10 @@ public final class Router {
 
     /**
      * The group that stores a request's keyspace. If the request names several keyspaces, returns
-     * the lowest-numbered of their groups. A name that is missing from the keyspace directory maps
-     * to the default group (group 1), because the directory omits that group's keyspaces.
+     * the lowest-numbered of their groups.
+     *
+     * <p>The keyspace directory lists only the keyspaces outside the default group (group 1). So a
+     * keyspace that is not listed is assumed to be in the default group.
      */
     GroupId groupOf(Target target) {
         return inLowestGroup(target)

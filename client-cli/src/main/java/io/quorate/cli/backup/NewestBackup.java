@@ -50,9 +50,9 @@ final class NewestBackup {
     private static boolean precedes(Entry backup, Entry last, List<Entry> all) {
         BackupManifest newest = last.manifest().orElseThrow();
         if (backup.manifest().isEmpty()) {
-            // Only old releases saved backups without a manifest. So this backup precedes the last
-            // backup only if the cluster was upgraded from such a release, and this backup was
-            // saved before all backups that have a manifest.
+            // This backup has no manifest, so only an old release can have saved it. Treat it as
+            // older than the last backup only if the cluster was upgraded from an old release. It
+            // must also have been saved before every backup that has a manifest.
             return isUpgraded(newest)
                     && all.stream()
                             .filter(entry -> entry.manifest().isPresent())
@@ -94,8 +94,10 @@ final class NewestBackup {
 
     /**
      * Whether the backup {@code newest} holds a later state of the same data as the backup {@code
-     * earlier}, judged by their cluster ids and revisions. This is the fallback for when {@code
-     * earlier} has no timeline id. (Each restore or failover begins a new timeline of the data.)
+     * earlier}, judged by their cluster ids and revisions.
+     *
+     * <p>Backups are normally compared by their timeline ids, which change with each restore or
+     * failover. This method is the fallback for an {@code earlier} backup without such an id.
      */
     private static boolean precedesWithoutId(BackupManifest earlier, BackupManifest newest) {
         List<History> lineage = newest.lineage();

@@ -87,9 +87,9 @@ record TrialRestore(
     }
 
     /**
-     * Returns the error to report when kvd is not installed. Without kvd, kvctl can verify only the
-     * backup's hashes. The error reports a corrupt backup if a hash is wrong, and otherwise reports
-     * that kvd is missing.
+     * Returns the error to report when kvd is not installed. First verifies the backup's hashes,
+     * which is all that kvctl can do alone. If a hash is wrong, the error says that the backup is
+     * corrupt. Otherwise the error says that kvd is missing.
      */
     private static BackupError withoutKvd(String name, Path backup, Path kvd) throws IOException {
         Path first = BackupFrame.firstFile(backup);

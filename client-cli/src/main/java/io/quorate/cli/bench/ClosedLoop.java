@@ -45,8 +45,10 @@ public final class ClosedLoop {
     private volatile long completed;
 
     /**
-     * Creates a loop that keeps {@code clients} requests in flight. Each request is for one of
-     * {@code keys} keys, chosen uniformly at random.
+     * Creates a loop.
+     *
+     * @param clients how many requests to keep in flight
+     * @param keys how many distinct keys there are. Each request picks one uniformly at random
      */
     public ClosedLoop(Target target, int clients, long keys) {
         this.target = target;

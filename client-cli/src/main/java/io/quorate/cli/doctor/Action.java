@@ -36,10 +36,10 @@ sealed interface Action {
     record StopClients(List<String> keyspaces) implements Action {}
 
     /**
-     * Tells the operator to save the list of the step's remaining actions, and to finish them all
-     * even after an interruption. Those actions refill an emptied or deleted keyspace from an
-     * export or a backup. The doctor will not advise them again, because the cluster looks healthy
-     * without the missing keys.
+     * Tells the operator to save the step's remaining actions, and to finish them all even after an
+     * interruption. Those actions refill an emptied or deleted keyspace from an export or a backup.
+     * A second run of the doctor would not list them, because the doctor cannot tell that keys are
+     * missing.
      */
     record MustFinish() implements Action {}
 

@@ -40,9 +40,8 @@ final class KeyCursor implements AutoCloseable {
     }
 
     private void requestRest() {
-        // Resume at the last key that was read, and let nextPage drop the duplicate. To resume just
-        // after that key, the range's start would have to be one byte longer than the key, and
-        // could exceed the size limit.
+        // Resume at the last key that was read; nextPage drops the duplicate. Starting just after
+        // that key would mean appending a zero byte to it, which could exceed the key size limit.
         Bytes start = lastKey.isEmpty() ? prefix : lastKey;
         pages = client.pages(RangeQuery.between(start, prefix.prefixEnd()));
         hasAdvanced = false;

@@ -49,8 +49,8 @@ public final class TxnWorkload {
      *
      * @param keyspaces at least two consensus keyspaces
      * @param prefix the prefix of every key that the workload uses
-     * @param keys how many bank accounts each keyspace has, and how many of its lists are in use at
-     *     a time
+     * @param keys the number of bank accounts in each keyspace. Also the number of lists per
+     *     keyspace that clients read and append to at any one time
      */
     public TxnWorkload(List<String> keyspaces, String prefix, int keys) {
         this.accounts = new Accounts(keyspaces, prefix + "a/", keys);

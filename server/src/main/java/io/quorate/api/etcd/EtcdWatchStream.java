@@ -113,9 +113,9 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Shrinks a request to an equivalent one of bounded size, by cutting overlong keys and dropping
-     * repeated filters. This is needed because a watch keeps its request in memory while it is
-     * open, and no memory budget counts those bytes.
+     * Shrinks a request without changing its meaning, by truncating overlong keys and dropping
+     * repeated filters. An open watch keeps its request in memory, and those bytes count toward no
+     * memory limit, so the request must be small.
      */
     private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
         var kept =

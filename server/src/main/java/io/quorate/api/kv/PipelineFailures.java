@@ -36,9 +36,9 @@ public final class PipelineFailures {
     }
 
     /**
-     * Whether this failure of one operation ends the whole stream of batches. It does if a retry of
-     * the operation could succeed. Ending the stream keeps the later operations from taking effect
-     * before that retry.
+     * Whether this failure of one operation ends the whole stream of batches. True if a retry of
+     * the operation could succeed. Ending the stream preserves the order of operations: later
+     * operations cannot take effect before the client's retry.
      */
     static boolean endsStream(Failure failure) {
         return switch (failure) {

@@ -49,8 +49,8 @@ public record AccountChanges(
         Supplier<Optional<Channel>> otherLeader) {
 
     /**
-     * How long to delay the response to a change of users or roles, at most, while the other
-     * consensus groups copy the change from group 1, which stores the users and roles.
+     * The longest wait for all consensus groups to copy a change of users or roles from the
+     * metadata group (group 1). The client's response is delayed during this wait.
      */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -107,8 +107,9 @@ public record AccountChanges(
      * Refuses a change of users or roles while authentication is off, unless the change turns
      * authentication on.
      *
-     * <p>With authentication off, a log entry does not name its caller. If authentication were
-     * turned on before that entry is applied, the entry would escape the permission check.
+     * <p>While authentication is off, log entries do not record who sent them. If authentication
+     * were turned on just before such an entry is applied, the entry would change users or roles
+     * without a permission check.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
@@ -138,9 +139,9 @@ public record AccountChanges(
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
         // An etcd client adds the user root before it enables authentication. In Quorate, root
-        // already exists, so the client's request only sets root's password. If the request has no
-        // password, store the NO_PASSWORD marker. An empty hash would not do, because it means that
-        // no client has added root yet.
+        // already exists, so adding root only sets its password. If the client gives no password,
+        // store the NO_PASSWORD marker instead of an empty hash. For root, an empty hash means "not
+        // yet added by an etcd client".
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->
@@ -150,10 +151,12 @@ public record AccountChanges(
     }
 
     /**
-     * Wraps {@code call} to delay the response to a change of users or roles. The change is
-     * committed in consensus group 1, and the response waits until the other groups have copied it.
-     * After a timeout the response is sent anyway, and names the keyspaces that still lag.
-     * Keyspaces that the caller is not allowed to see are neither waited for nor named.
+     * Wraps {@code call} so that its response waits until the other consensus groups have copied a
+     * change of users or roles from the metadata group (group 1).
+     *
+     * <p>After a timeout the response is sent anyway, and lists the keyspaces that still lack the
+     * change. Both the wait and the list cover only the keyspaces that the caller is allowed to
+     * see.
      */
     private StreamObserver<AccountsResponse> afterCopies(
             Permit permit, StreamObserver<AccountsResponse> call) {

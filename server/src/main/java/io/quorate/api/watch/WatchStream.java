@@ -82,7 +82,7 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * Builds a read whose completion signals that the watch can open. If the watch starts at a
+     * Builds a read that delays opening the watch until this node has caught up. For a start
      * revision R above 1, the read waits until this node has applied revision R - 1, or has learned
      * that R - 1 does not exist yet.
      */
@@ -107,10 +107,9 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // If the keyspace was deleted and then created again under the same name, the start
-        // revision could belong to the old keyspace. Refuse such a revision. Revision 1 is exempt,
-        // because it means "all changes of the current keyspace". A compacted revision is not
-        // checked here, because WatchHub refuses it later.
+        // Refuse a start revision that could belong to a deleted keyspace of the same name. Allow
+        // revision 1, which means "all changes of the current keyspace". Skip this check for a
+        // compacted revision, which WatchHub refuses later.
         long from = request.getFromRevision();
         boolean isOfDeleted =
                 from > 1
