@@ -42,10 +42,10 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private static final int REQUEST_FRAMES_MAX = 4_096;
 
     /**
-     * The limit on the bytes of requests queued for all calls on this stream together: room for
-     * four batches of the maximum size. When the limit is exceeded, the call with the largest queue
-     * fails. Backpressure on that call alone is not possible, because all calls share the stream's
-     * flow control.
+     * The most bytes of requests that all calls on this stream can have queued in total. This is
+     * room for four batches of the maximum size. Above the limit, the call with the largest queue
+     * fails. That call cannot be slowed down instead, because all calls share the stream's flow
+     * control.
      */
     private static final int WAITING_BYTES_MAX = 8 << 20;
 
@@ -267,8 +267,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Flushes in a later event loop task, so that results that other calls on this stream send in
-     * the meantime go into the same response.
+     * Defers the flush to a later event loop task. Other calls on this stream can then add their
+     * results to the same response.
      */
     private void flushLater() {
         if (isFlushDue) return;
@@ -302,9 +302,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     }
 
     /**
-     * Ends the stream with an error. Batches of operations that are still queued are dropped. Each
-     * call on the stream finishes and answers the batches that are already running, and then fails
-     * with the given error.
+     * Ends the stream with an error, and drops the batches of operations that are still queued.
+     * Batches that are already running complete, and their results are sent. Each call on the
+     * stream then fails with the given error.
      */
     void endWith(StatusRuntimeException why) {
         if (isClosed || refusal.isPresent()) return;

@@ -46,9 +46,9 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /**
      * Wraps a call. The service's code will run with {@code context} as its gRPC context.
      *
-     * @param whenRetryable the executor through which the service's {@code UNAUTHENTICATED} errors
-     *     are sent. It can delay such an error until this node's list of users is up to date, so
-     *     that the client's retry does not fail for the same reason
+     * @param whenRetryable sends the service's {@code UNAUTHENTICATED} errors to the client. This
+     *     executor can delay an error until this node's list of users is up to date, so that the
+     *     client's retry is not refused because of a stale list
      */
     ServiceCall(ServerCall<Q, A> call, Context context, Executor whenRetryable) {
         super(call);

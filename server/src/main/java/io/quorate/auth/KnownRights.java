@@ -198,9 +198,9 @@ public final class KnownRights {
      * Returns the index of keyspaces by name and by id. Rebuilds the index whenever the {@link
      * Directory} (the record of which group holds each keyspace) has changed.
      *
-     * <p>The index uses the newest directory that this node has seen. That is not always the
-     * directory in the node's own replica of the metadata group (group 1), which can lag and still
-     * list a deleted group.
+     * <p>The index is built from the newest directory that this node has seen. Reading the
+     * directory from the local replica of the metadata group (group 1) would not be enough: that
+     * replica can lag, and still list a deleted group.
      */
     @SuppressWarnings("ReferenceEquality") // Each change of the directory makes a new instance.
     private Index index() {
@@ -222,13 +222,13 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user is allowed to use the resources that all keyspaces of a consensus group share:
-     * leases, client registrations and revisions.
+     * Whether a user is allowed to use a consensus group's leases, client registrations and
+     * revisions. All keyspaces in the group share these resources.
      *
-     * <p>The check keeps tenants (users with their own default keyspace) out of group 1, which
-     * stores the cluster's default keyspace. A tenant is refused there unless the tenant has a
-     * grant on a keyspace in group 1. Other groups need no check here, because every call to them
-     * already requires a grant on the group's keyspace.
+     * <p>Only one case is refused: a tenant (a user with a personal default keyspace) calls group
+     * 1, but has no grant on any keyspace stored there. Group 1 stores the cluster's default
+     * keyspace. Other groups need no check here, because every call to them already requires a
+     * grant on the group's keyspace.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()

@@ -44,8 +44,8 @@ final class BackupStore implements AutoCloseable {
     /**
      * A backup, or the leftover files of an incomplete backup.
      *
-     * @param time the backup has every write that was acknowledged before this time, provided that
-     *     the clock was right on the machine that saved the backup
+     * @param time the backup's timestamp. The backup has every write that was acknowledged before
+     *     this time, assuming that the machine that saved it had a correct clock
      * @param manifest empty if the manifest file cannot be read or is missing; release 0.4.0 wrote
      *     no manifests
      * @param isComplete whether both the data file and its checksum file exist

@@ -282,9 +282,9 @@ final class GroupState {
     }
 
     /**
-     * Whether the replicas have diverged so far that no majority of them has the same data. Trusts
-     * only the member that has applied the most log entries, because a lagging or removed replica
-     * might still report a divergence that has been resolved.
+     * Whether the replicas have diverged so far that no majority of them has the same data. The
+     * answer comes from the report of the member that has applied the most log entries. A lagging
+     * or removed replica might still report a divergence that has since been resolved.
      */
     boolean isDivided() {
         return where(replica -> !replica.getCorrupt()).stream()
@@ -296,9 +296,10 @@ final class GroupState {
     }
 
     /**
-     * Whether some voter has an intact replica, and so can repair a replica whose database failed
-     * to open. A non-voter is not enough. The broken replica requests a snapshot only from a node
-     * that contacts it, and while the group has no leader, only voters do so (to ask for votes).
+     * Whether some voter has an intact replica, from which a broken replica (one whose database
+     * failed to open) can be repaired. The broken replica requests a snapshot only from a node that
+     * contacts it. While the group has no leader, only voters make contact, to ask for votes. So an
+     * intact non-voter is not enough.
      */
     private boolean hasIntactVoter() {
         return !hasNoCopy()

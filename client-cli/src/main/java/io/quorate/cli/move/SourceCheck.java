@@ -21,17 +21,17 @@ final class SourceCheck {
         SAME,
         OTHER,
         /**
-         * etcd has changed all sampled keys since they were copied, and has compacted the copied
-         * versions away.
+         * No sampled key can be compared: each has changed in etcd since it was imported, and
+         * compaction has removed the imported version.
          */
         UNKNOWN
     }
 
     /**
-     * The check samples this many of the keyspace's oldest keys and this many of its newest, by
-     * modification revision. The oldest keys are the most likely to still be in etcd after a
-     * compaction. The newest keys distinguish the source cluster from an earlier clone of it, which
-     * has only the older keys.
+     * How many of the keyspace's oldest keys are sampled, and also how many of its newest, by
+     * modification revision. An old key has long been unchanged, so etcd probably still has the
+     * imported version even after a compaction. A new key tells the source cluster apart from an
+     * earlier clone, which lacks that key's latest version.
      */
     private static final int SAMPLES = 16;
 

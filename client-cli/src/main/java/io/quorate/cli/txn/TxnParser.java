@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Parses a transaction's text: {@code if} with compares, then {@code then} and {@code else} with
- * operations. New lines or semicolons separate statements. See {@code kvctl txn --help}.
+ * Parses the text of a transaction, which has the form {@code if COMPARES then OPERATIONS else
+ * OPERATIONS}. New lines or semicolons separate statements. See {@code kvctl txn --help}.
  */
 final class TxnParser {
 

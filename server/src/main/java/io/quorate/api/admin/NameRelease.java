@@ -41,8 +41,9 @@ final class NameRelease {
     }
 
     /**
-     * Called when this node stops serving the group. If the group's keyspace was deleted, its name
-     * can now be reused. So this method sends the delayed responses to the delete requests.
+     * Sends the delayed responses to the requests that deleted the group's keyspace, if any. Called
+     * when this node stops serving the group, which frees the deleted keyspace's name. Also called
+     * when a response has waited too long.
      */
     void ended() {
         end.complete(null);

@@ -26,9 +26,9 @@ record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
     /**
      * Throws a gRPC error unless all members support tenants ({@link ClusterVersion#WITH_TENANTS}).
-     * Each consensus group stores a copy of the cluster version, and a new group's copy is stale
-     * until shortly after the group's first election. So this check also accepts the copy in the
-     * metadata group (group 1).
+     * The check passes if either this consensus group or the metadata group (group 1) has recorded
+     * that cluster version. Checking this group alone is not enough, because a new group learns the
+     * version only shortly after its first election.
      */
     void requireTenants(String feature) {
         if (firstState.clusterVersion() < ClusterVersion.WITH_TENANTS)

@@ -86,8 +86,9 @@ final class EtcdSnapshot {
     }
 
     /**
-     * Protects the snapshot's revision from compaction, or renews that protection. If this fails,
-     * as on a full disk, the snapshot continues, and fails only if its revision gets compacted.
+     * Protects the snapshot's revision from compaction, or renews that protection. Errors, such as
+     * a full disk, are ignored. The snapshot then continues unprotected, and fails only if its
+     * revision gets compacted.
      */
     private CompletableFuture<?> hold() {
         heldNanos = System.nanoTime();

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The waits that an etcd call may need on the local replica: until it has caught up with its
- * leader, has applied a given write, or has reached revision 1. Runs on the event loop.
+ * Makes an etcd call wait until the local replica has caught up with its leader, has applied a
+ * given write, or has reached revision 1. Runs on the event loop.
  */
 record ReplicaWaits(EtcdCall call) {
 
@@ -92,9 +92,9 @@ record ReplicaWaits(EtcdCall call) {
      * Tries to raise an empty store from revision 0 to revision 1, because etcd clients treat
      * revision 0 as "no revision". Completes at once if the revision is already positive.
      *
-     * <p>For the consensus group of the default keyspace, this method makes a write that changes
-     * nothing. For any other group it calls the SkipRevisions RPC, which needs write permission. If
-     * the user lacks that permission, the revision stays 0 and the future completes normally.
+     * <p>In the consensus group of the default keyspace, a no-op write raises the revision. In any
+     * other group the SkipRevisions RPC does so, but only if the user has write permission. Without
+     * that permission, the revision stays 0 and the future still completes normally.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node().revision() > 0) return completedFuture(null);
@@ -111,8 +111,8 @@ record ReplicaWaits(EtcdCall call) {
             return EtcdErrors.recover(skipped, ErrorReason.PERMISSION_DENIED, call::header)
                     .thenAccept(_ -> {});
         }
-        // Create revision 1 with a write that changes nothing: remove the default keyspace's limit
-        // on the number of keys, which was never set.
+        // Create revision 1 with a no-op write. The write sets the default keyspace's key limit to
+        // 0 (unlimited), which is the value that the limit already has.
         var noChange =
                 AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
         return call.ask(KeyspacesGrpc.getAlterMethod(), noChange.build())

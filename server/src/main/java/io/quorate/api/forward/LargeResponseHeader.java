@@ -14,9 +14,9 @@ import java.util.Optional;
 public final class LargeResponseHeader {
 
     /**
-     * Responses up to this size get no size header. The size is that of gRPC's largest flow-control
-     * window, so such a response can arrive in full before the receiver asks for it. A member that
-     * forwarded the call would therefore save no memory by delaying its read.
+     * Responses up to this size get no size header, because the forwarding member would save no
+     * memory by waiting to read them. They fit in gRPC's largest flow-control window, so they can
+     * arrive in full before that member asks for them.
      */
     private static final int UNANNOUNCED_BYTES_MAX = 8 << 20;
 

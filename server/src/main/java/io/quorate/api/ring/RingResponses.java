@@ -77,9 +77,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The basic response header of a quorum keyspace. It holds the ids of the cluster, the node and
-     * the keyspace's replica group, and the epoch, a number that rises at each restore or failover.
-     * It has no term or revision, because a quorum keyspace is leaderless.
+     * The basic response header of a quorum keyspace. It holds the cluster id, the node id, the id
+     * of the keyspace's replica group, and the epoch. The epoch rises at each restore or failover.
+     * The header has no term or revision, because a quorum keyspace is leaderless.
      */
     ResponseHeader.Builder header() {
         return headers.ofEpoch(ring.epoch());
@@ -117,9 +117,9 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for the first call of a delete that takes two calls. The first call only
-     * fetches the key's causal context, which identifies the values to delete. The header reports
-     * no write, so the client knows that it must send the delete again with that context.
+     * The response header for the first step of a two-step delete. This step deletes nothing; it
+     * only returns the key's causal context, a token that identifies the values to delete. The
+     * client sees that the header reports no write, and repeats the delete with that context.
      */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =
