@@ -264,10 +264,10 @@ public final class EtcdApi {
         if (node.availability().turnsAway() && !EtcdMethods.inspectsMember(method))
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
-        // Refuse sign-ins if this member knows no leader of the group that stores the users, even
-        // after an election timeout. The client then signs in at another member. This matters
-        // because etcd's Go client signs in before each new stream, and other members might reject
-        // an auth token issued here.
+        // Refuse sign-ins if the group that stores the users has had no leader for longer than an
+        // election takes. The client then signs in at another member. This matters because etcd's
+        // Go client signs in before each new stream, and other members might reject an auth token
+        // issued here.
         //
         // Do not refuse if any user has a personal default keyspace (a "home"). That keyspace can
         // be in another group that still works, and the user must sign in to reach it.
