@@ -228,10 +228,9 @@ public record Dispatcher(
         }
 
         private void startReading() {
-            // Unauthenticated calls have stricter memory limits. Lift those limits once the caller
-            // is identified. Even an etcd call with a valid credential can start as
-            // unauthenticated, if this node lags behind the leader and does not know the credential
-            // yet.
+            // Lift the stricter memory limits of unauthenticated calls once the caller is
+            // identified. An etcd call can start under those limits despite a valid credential,
+            // because a node that lags behind the leader might not know the credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);

@@ -335,10 +335,10 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with the consensus group that stores the users (group 1). The node
-     * must know the group's leader, and must have applied the log up to {@code awaitedIndex}. If
-     * so, this method advances {@code awaitedIndex} to the current commit index, as the target for
-     * the next check.
+     * Whether this node keeps up with group 1, the consensus group that stores the users. True if
+     * the node knows the group's leader and has applied the log up to {@code awaitedIndex}. Each
+     * successful check sets {@code awaitedIndex} to the current commit index, which the node must
+     * reach to pass the next check.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

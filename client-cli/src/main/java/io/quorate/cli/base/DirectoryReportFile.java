@@ -16,8 +16,8 @@ import java.nio.file.Path;
 public final class DirectoryReportFile {
 
     /**
-     * The size limit of a report file. It is far above the largest real report: one with the
-     * maximum number of groups, each with the maximum number of members.
+     * The size limit of a report file. A real report stays far below this limit, even with the
+     * maximum numbers of groups and of members per group.
      */
     static final int BYTES_MAX = 16 << 20;
 

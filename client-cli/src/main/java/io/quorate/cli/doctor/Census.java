@@ -189,9 +189,9 @@ final class Census {
     }
 
     /**
-     * Whether some node refuses to talk to member {@code id} because that member has lost its data.
-     * Returns false, though, if member {@code id} itself has told the doctor that the cluster
-     * accepts its current data directory.
+     * Whether member {@code id} is shut out because it has lost its data. True if some node reports
+     * that member as wiped, unless the member itself reports that the cluster accepts its current
+     * data directory.
      */
     private boolean isRefused(String id) {
         boolean isEstablished =
@@ -223,8 +223,8 @@ final class Census {
 
     /**
      * Whether a {@code kvd --inspect} report shows damage so severe that the node can never serve
-     * again. Damage to the store of the cluster's metadata (group 1) counts only if no node has
-     * answered the doctor, because a running member could repair that store.
+     * again. A running member could repair a damaged store of group 1, which holds the cluster's
+     * metadata. So that damage counts only if no node has answered the doctor.
      */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)

@@ -105,9 +105,9 @@ record Commands(ClusterView cluster) {
     }
 
     /**
-     * The command that imports a quorum keyspace's exported keys through the given members. If the
-     * read or write quorum (R or W) exceeds the number of these members, the command uses that
-     * number as the quorum.
+     * The command that imports a quorum keyspace's exported keys through the given members. The
+     * command lowers its read and write quorums (R and W) to the number of these members, if
+     * necessary.
      */
     Action reimport(RingState ring, List<Node> members) {
         List<String> words =

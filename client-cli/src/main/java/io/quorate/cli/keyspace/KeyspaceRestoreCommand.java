@@ -304,8 +304,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
     }
 
     /**
-     * Resumes an interrupted restore. First applies any limits on the command line, because the
-     * restore may have stopped at a limit.
+     * Resumes an interrupted restore. The restore might have stopped because the keyspace reached a
+     * limit, so this method first sets any new limits that the command line gives.
      */
     private KeyspaceLoader resume(Keyspaces keyspaces, KeyspaceState state) {
         Keyspace keyspace = state.keyspace();

@@ -87,9 +87,8 @@ public record ClusterHealth(
      * @throws KvException if no majority of the members confirms the read
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // Describing a keyspace is a linearizable read, so its revision includes all acknowledged
-        // writes. A get would also work, but only with a key that is stored in the right consensus
-        // group.
+        // Read the revision by describing the keyspace, which is a linearizable read. A get would
+        // also work, but would need a key that is stored in the right consensus group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);

@@ -48,8 +48,9 @@ final class EtcdAvailability {
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     /**
-     * Completes when reads that need no leader should stop waiting for this member to catch up.
-     * Other calls wait for {@link #settled}, which completes at the same time or later.
+     * After this member starts, calls wait for it to catch up. This future ends that wait for reads
+     * that need no leader, such as serializable reads. It completes no later than {@link #settled},
+     * which ends the wait for all other calls.
      */
     private final CompletableFuture<Void> settledLocally = new CompletableFuture<>();
 

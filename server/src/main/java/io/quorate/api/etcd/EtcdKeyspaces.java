@@ -63,9 +63,9 @@ final class EtcdKeyspaces {
      * this node.
      *
      * <p>For a stream with etcd's require-leader header, this method also waits for a leader to be
-     * elected, and fails with "no leader" if that takes too long. This node does the waiting even
-     * if it will forward the stream to another member. That member's "no leader" error would never
-     * reach the client, because {@link ResumableStream} replaces it with an error that makes the
+     * elected, and fails with "no leader" if that takes too long. This node waits even if it will
+     * forward the stream, because a forwarded stream cannot deliver that error: {@link
+     * ResumableStream} would replace the other member's "no leader" with an error that makes the
      * client reopen the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
@@ -133,10 +133,11 @@ final class EtcdKeyspaces {
     }
 
     /**
-     * Authenticates the caller and selects its keyspace. On a port that serves only one keyspace,
-     * refuses a call whose header names a different keyspace. The caller's permissions are checked
-     * first. Otherwise anyone could guess names until one is accepted, and so learn which keyspace
-     * the port serves.
+     * Authenticates the caller and selects its keyspace.
+     *
+     * <p>A port dedicated to one keyspace refuses a call whose header names a different keyspace.
+     * This check comes after the check of the caller's permissions. Otherwise anyone could learn
+     * which keyspace the port serves, by guessing names until a name is accepted.
      */
     private CompletableFuture<SelectedKeyspace> select(EtcdCaller caller) {
         Optional<String> wanted = caller.portKeyspace().or(caller::named);

@@ -102,9 +102,9 @@ public record WriteSubmitter(
     /**
      * The gRPC error for a command that the state machine rejected.
      *
-     * <p>A retry of an exactly-once write is rejected if the write was already applied but its
-     * result is no longer cached. In that one case the write did take effect, so the error also
-     * carries a response header with the revision.
+     * <p>In one case, a rejected write did take effect: a client retries an exactly-once write that
+     * was already applied, but the result is no longer cached. The error then also carries a
+     * response header with the revision.
      */
     public StatusRuntimeException refusal(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException status = RejectionErrors.status(rejection);
