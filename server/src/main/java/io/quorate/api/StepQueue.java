@@ -52,10 +52,11 @@ final class StepQueue {
     }
 
     /**
-     * Runs the queued steps until the queue is empty or paused. This method can be re-entered: a
-     * step asks gRPC for the next request, gRPC delivers it at once, and the delivery queues more
-     * steps. The nested call then returns and leaves those steps to the outer loop, so the stack
-     * does not grow.
+     * Runs the queued steps until the queue is empty or paused.
+     *
+     * <p>A nested call returns at once and leaves its steps to the outer call, so the stack does
+     * not grow. Calls nest when a step asks gRPC for the next request, and gRPC delivers that
+     * request immediately.
      */
     private void drain() {
         if (isRunning) return;

@@ -18,9 +18,9 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a TLS certificate that could sign a user in. Every certificate
-     * counts unless it belongs to a node, because the server can take a certificate's common name
-     * as the user name.
+     * Whether the directory has a TLS certificate that could sign a user in. Any certificate except
+     * a node's could do so, because the server can take the certificate's common name as the user
+     * name.
      */
     static boolean isIn(Path directory) {
         try {

@@ -32,10 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks all members for their diagnostic facts, concurrently. The collector first asks the given
- * endpoints. Each response lists the other members, so one endpoint is enough. Each listed member
- * is then asked both directly and through the node that listed it. An unresponsive member does not
- * delay the requests to the others. A collector is used once, by one thread.
+ * Asks all members for their diagnostic facts. The collector first asks the given endpoints. One
+ * endpoint is enough, because its response lists the other members. The collector then asks each
+ * listed member twice: directly, and through the node that listed it. The requests run
+ * concurrently, so an unresponsive member delays no other. A collector is used once, by one thread.
  */
 final class FactCollector {
 
@@ -50,9 +50,9 @@ final class FactCollector {
     private static final int WAIT_FIFTHS = 3;
 
     /**
-     * The errors that prove that a node is running, although it refused the request. A node returns
-     * {@code NOT_CONFIRMED} if the caller seems to lack a permission, but the node cannot reach a
-     * leader to check that its copy of the permissions is current.
+     * The errors that prove that a node is running, although it refused the request. {@code
+     * NOT_CONFIRMED} is such a refusal: the node's copy of the permissions denies the call, and the
+     * node cannot reach a leader to check that the copy is current.
      */
     private static final Set<Reason> REFUSALS =
             EnumSet.of(
@@ -214,10 +214,10 @@ final class FactCollector {
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
      *
-     * <p>A "permission denied" error is always thrown. Other rejections are thrown only if no
+     * <p>A "permission denied" error is always thrown. Any other rejection is thrown only if no
      * member has accepted the user, because a node that missed a disaster recovery rejects even a
-     * valid auth token. Acceptance by a member does not count while that member is waiting for the
-     * others to confirm its new data directory.
+     * valid auth token. This check ignores a member that has accepted the user, but whose new data
+     * directory the other members have not confirmed yet.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -23,10 +23,12 @@ final class Restores {
     private Restores() {}
 
     /**
-     * Chooses the backup to restore: the latest one from this cluster's past. Each restore or loss
-     * of data starts a new timeline (a "history" in the code), and backups from both the current
-     * timeline and its ancestors qualify. If no node has a log from which to identify the cluster,
-     * chooses the newest backup, whichever cluster it came from.
+     * Chooses the backup to restore: the latest backup from this cluster's past. That past is the
+     * cluster's current timeline and the timelines from which it descends. Each restore or loss of
+     * data starts a new timeline (a "history" in the code).
+     *
+     * <p>If no node has a log, the cluster cannot be identified. This method then chooses the
+     * newest backup of any cluster.
      */
     static Optional<StoredBackups.Summary> choose(ClusterView cluster) {
         if (cluster.facts.backups().isEmpty()) return Optional.empty();
@@ -34,10 +36,10 @@ final class Restores {
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // Backups are normally matched by timeline id (a "history"), but 'kvd --inspect' reports
-        // have no such ids. In that case, accept the newest backup if it has this cluster's id.
-        // That check is not enough, because a wiped and recreated cluster keeps its id. So if this
-        // cluster's version predates timeline ids, also reject a backup that has them.
+        // Backups are normally matched by timeline id (a "history"), but the reports of 'kvd
+        // --inspect' lack these ids. Without them, accept the newest backup if it has this
+        // cluster's id. A wiped and recreated cluster keeps its id, though, so add one more check:
+        // a backup with timeline ids cannot belong to a cluster whose version predates them.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -85,8 +87,8 @@ final class Restores {
 
     /**
      * The number of revisions by which the chosen backup is ahead of a replica; negative if the
-     * replica may be ahead. Each of the replica's unapplied log entries counts as one more revision
-     * of the replica.
+     * replica might be ahead. The calculation assumes that each log entry that the replica has not
+     * applied yet will add one revision.
      */
     static long changesBeyond(ClusterView cluster, GroupReplicaFacts replica) {
         Group own = replica.getGroup();
@@ -187,9 +189,9 @@ final class Restores {
     }
 
     /**
-     * The leaderless (quorum) keyspaces that a disaster recovery or a standby promotion may have
-     * emptied. Such a keyspace has no keys now, but exists in the chosen backup, which was taken
-     * before the recovery or promotion.
+     * The leaderless (quorum) keyspaces that a disaster recovery or a standby promotion might have
+     * emptied. A keyspace is listed if it has no keys now, but exists in the chosen backup, and
+     * that backup is older than the disaster recovery or promotion.
      */
     static List<RingState> emptiedRings(ClusterView cluster) {
         List<Long> histories = cluster.census.reference().getHistoriesList();
@@ -323,9 +325,9 @@ final class Restores {
         if (group.replicas().isEmpty()) {
             Collections.addAll(actions, delete, new Action.MustFinish());
         } else {
-            // A damaged group cannot be deleted until 'keyspace recover' has replaced it with an
-            // empty group. Stop the clients first. Otherwise the empty group would accept their
-            // writes, and the delete would discard those writes.
+            // Stop the clients, recover the damaged group, and then delete it. The delete works
+            // only after 'keyspace recover' has replaced the group with an empty one. Running
+            // clients could write to that empty group, and the delete would discard their writes.
             var stopClients = new Action.StopClients(List.of(name));
             Collections.addAll(actions, stopClients, recover, new Action.MustFinish(), delete);
         }
@@ -349,10 +351,10 @@ final class Restores {
      * The keyspaces in which restoring {@code groups} could leave a cross-group transaction partly
      * applied.
      *
-     * <p>The answer normally comes from the cluster's record of which consensus groups have shared
-     * a transaction. A restore, disaster recovery or standby promotion erases that record, and
-     * raises the epoch above 0. After such an event, this method returns the keyspaces of all
-     * consensus groups.
+     * <p>The cluster records which consensus groups have shared a transaction, and the result
+     * normally comes from that record. If the cluster's epoch is above 0, however, an earlier
+     * restore, disaster recovery or standby promotion has erased the record. The result is then the
+     * keyspaces of all consensus groups.
      */
     static List<String> tornByRestore(ClusterView cluster, List<GroupState> groups) {
         return cluster.epoch > 0

@@ -40,8 +40,8 @@ final class ExportFile implements Closeable {
             if (channel.tryLock() == null) {
                 throw new MoveException(Why.FILE_EXISTS, "another export is writing " + part);
             }
-            // Check again, now with the lock, that the final file does not exist. Another export
-            // may have just finished, and renamed the file that was opened here.
+            // Now that FILE.part is locked, check again that FILE does not exist. Another export
+            // might have just finished and renamed this same FILE.part to FILE.
             checkNameIsFree();
         } catch (IOException | MoveException failed) {
             channel.close();

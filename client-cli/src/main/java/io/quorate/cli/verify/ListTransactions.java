@@ -53,10 +53,10 @@ record ListTransactions(Function<String, Bytes> keys, long lease) {
 
     /**
      * Executes an append, or a transaction whose steps read lists and append to them. Sends one
-     * request to read the lists, and a second request to write them.
+     * request to read the lists, and a second request to write them. Returns {@code Outcome.Fail}
+     * if the read request fails.
      *
-     * @throws KvException if the write request failed; a failed read is returned as {@code
-     *     Outcome.Fail} instead
+     * @throws KvException if the write request fails
      */
     Outcome execute(Kv kv, Invocation invocation) {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {

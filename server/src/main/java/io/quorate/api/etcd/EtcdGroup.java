@@ -24,8 +24,8 @@ public final class EtcdGroup {
      *
      * @param serves whether the replica accepts calls. This can be false while the replica is being
      *     moved to another member
-     * @param leaderlessNanos for how long no writes could reach the replica, because it has no
-     *     leader or its disk holds it back; 0 if they can
+     * @param leaderlessNanos how long the replica has been unable to receive writes, because it has
+     *     no leader or its disk is full or hung; 0 if it can receive writes
      */
     public record Replica(
             GroupId id,
@@ -111,8 +111,8 @@ public final class EtcdGroup {
     }
 
     /**
-     * For how long this replica has had no leader. A follower with a full or hung disk still has
-     * its leader, and must go on forwarding lease renewals and reads to it.
+     * How long this replica has had no leader. A full or hung disk alone does not make a follower
+     * leaderless, because the follower must keep forwarding lease renewals and reads to its leader.
      */
     long leaderlessNanos() {
         return hasLeader() && !isExcluded() ? 0 : leaderlessNanos.getAsLong();
@@ -133,22 +133,21 @@ public final class EtcdGroup {
      * other member for 1.25 times {@link #electionNanos()}. Members ping each other once a second,
      * so such silence is abnormal.
      *
-     * <p>{@link #hasLostLeader} is a less reliable sign of being cut off: a long election also
-     * makes that method return true, and a busy machine can make it react late. Neither affects
-     * this check.
+     * <p>This check detects isolation more reliably than {@link #hasLostLeader}, which also returns
+     * true during a long election, and can react late on a busy machine.
      */
     boolean isCutOff() {
         return membership.silenceNanos().getAsLong() >= electionNanos * 5 / 4 && !engine.leads();
     }
 
     /**
-     * The error for a call that this replica cannot serve because the replica has no leader. For
-     * the first few seconds without a leader ({@link WatchLimits#leaderlessNanos()}), the error
-     * makes the client retry at another member. After that time, calls get etcd's "no leader"
-     * error, and watches fail too.
+     * The error for a call that this replica cannot serve for lack of a leader. For the first few
+     * seconds without a leader ({@link WatchLimits#leaderlessNanos()}), returns an error that makes
+     * the client retry at another member. After that, returns etcd's "no leader" error. Watches
+     * fail at that point too.
      *
-     * <p>The "no leader" error is delayed to protect leases: etcd's Go client stops renewing its
-     * leases on that error, if the application has set the require-leader header.
+     * <p>The delay protects leases. If the application has set the require-leader header, etcd's Go
+     * client stops renewing its leases when it gets "no leader".
      */
     StatusRuntimeException leaderlessError() {
         return leaderlessNanos() < WatchLimits.defaults().leaderlessNanos()

@@ -80,9 +80,9 @@ final class LargeDelete {
     }
 
     /**
-     * Returns the exclusive end key for the next partial delete. Normally this is the last key in
-     * {@code pages}. If the pages hold all remaining keys, and those fit in one delete, it is the
-     * end of the whole range.
+     * Returns the exclusive end key for the next partial delete: normally the last key in {@code
+     * pages}. Returns the end of the whole range instead if the pages hold all remaining keys, and
+     * one delete can remove them all.
      */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();

@@ -50,10 +50,10 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
             super.close(resumable, details);
             return;
         }
-        // The client named no keyspace, so the stream used the user's default ("home") keyspace. If
-        // the user's home has changed since, end the stream with "permission denied", so that the
-        // client does not resume in the wrong keyspace. This node may not know of the change yet,
-        // so bring its copy of the users up to date first.
+        // The client named no keyspace, so the stream used the user's default ("home") keyspace.
+        // The user might have a different home by now. Bring this node's copy of the users up to
+        // date to find out. If the home has changed, end the stream with "permission denied", so
+        // that the client does not resume in the wrong keyspace.
         access.sync()
                 .catchUp(_ -> {
                     if (isCancelled()) return;

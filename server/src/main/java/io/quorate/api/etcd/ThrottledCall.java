@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * An etcd call from a tenant (a non-default keyspace with its clients). The {@link TenantThrottle}
- * measures the call's size and latency, and can delay the call to protect other tenants. Runs on
- * the event loop.
+ * An etcd call from a tenant, that is, from a client of a non-default keyspace. The {@link
+ * TenantThrottle} measures the call's size and latency, and can delay the call to protect other
+ * tenants. Runs on the event loop.
  */
 final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 

@@ -25,9 +25,9 @@ public sealed interface ReadLevel {
     ReadLevel EVENTUAL = new Current(ReplicaInput.ReadLevel.EVENTUAL);
 
     /**
-     * Set to true to serve a read-only transaction or a lease listing as an eventual read from the
-     * local replica. Those requests have no consistency level field, so the etcd API passes the
-     * choice in the gRPC context. Only the etcd API sets this context key.
+     * A gRPC context key. If true, a read-only transaction or a lease listing is served from the
+     * local replica, as an eventual read. Only the etcd API sets this key. The key is needed
+     * because those two requests have no field for a consistency level.
      */
     Context.Key<Boolean> IS_LOCAL = Context.keyWithDefault("is-local", false);
 
@@ -93,8 +93,8 @@ public sealed interface ReadLevel {
     }
 
     /**
-     * Fails a local read at a member that has applied no entry. Such a member has no state yet, and
-     * must not report that there are no keys.
+     * Fails a local read if this member has not applied any log entry yet. Such a member has no
+     * state, so the read would wrongly report that there are no keys.
      */
     record NoStateGuard(ReadCallback response) implements ReadCallback {
 
@@ -146,8 +146,9 @@ public sealed interface ReadLevel {
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
                 throw GrpcErrors.invalid("unknown session guarantee");
             }
-            // A wait of 0 ms, or of a day or more, means that only the replica's own limit applies.
-            // The field is unsigned, so a value that is negative in Java is really more than a day.
+            // The client can limit how long the read waits for this node to catch up. A value of 0,
+            // or of a day or more, leaves only the replica's own limit. The protobuf field is
+            // unsigned, so a value that is negative in Java also means more than a day.
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             SessionTokenState token = headers.token(context);

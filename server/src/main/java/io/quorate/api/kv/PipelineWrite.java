@@ -110,12 +110,11 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected.
+     * Reports a write that the state machine rejected. Normally the stream continues, and the error
+     * tells the client not to retry: a retry would be applied after the stream's later operations.
      *
-     * <p>The stream ends if the client asked for its exactly-once writes to be applied in order,
-     * and an earlier write is missing. After any other rejection the stream continues. The error
-     * then tells the client not to retry, because a retry would be applied after the stream's later
-     * operations.
+     * <p>One rejection ends the stream instead: the client asked for its exactly-once writes to be
+     * applied in order, and an earlier write is missing.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

@@ -30,11 +30,11 @@ import java.util.TreeSet;
 record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas {
 
     /**
-     * Returns whether a new move of this keyspace's replicas can begin. A move cannot begin while
-     * replicas are missing, or while an earlier change is still running.
+     * Plans the work that must precede a new move of this keyspace's replicas: adds missing
+     * replicas, or cancels a move that cannot finish.
      *
-     * <p>This method also plans the work that must come first: it adds missing replicas, and
-     * cancels a move that cannot finish.
+     * @return whether a new move can begin; false while replicas are missing or an earlier change
+     *     is still running
      */
     boolean finishOpenWork() {
         // A quorum keyspace that was just restored from a backup has no replicas yet. Its first
