@@ -20,10 +20,9 @@ sealed interface Credential {
     /**
      * A verified client certificate, which can name a user.
      *
-     * <p>If the named user does not exist, the outcome depends on whether any user has a personal
-     * default ("home") keyspace. If no user has, the caller is treated as anonymous. Otherwise the
-     * certificate is refused, so that a client with the wrong certificate cannot end up in the
-     * wrong keyspace without noticing.
+     * <p>If the named user does not exist, the caller is normally treated as anonymous. But once
+     * any user has a personal default ("home") keyspace, such a certificate is refused. Otherwise a
+     * client with the wrong certificate could use the wrong keyspace without noticing.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 

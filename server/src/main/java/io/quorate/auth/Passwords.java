@@ -78,9 +78,9 @@ public final class Passwords {
      * Checks a password. An unknown user is refused with the same error and delay as a wrong
      * password.
      *
-     * <p>Failed attempts count toward a rate limit on the client's IP address. A wrong password
-     * counts unless it was tried before. An attempt also counts if it is dropped because too many
-     * passwords are waiting to be checked. A password that is found correct never counts.
+     * <p>Two kinds of attempt count toward a rate limit on the client's IP address: a wrong
+     * password that was not tried before, and an attempt that is refused because too many passwords
+     * are waiting to be checked. A successful attempt never counts.
      */
     public void check(
             Optional<User> user,

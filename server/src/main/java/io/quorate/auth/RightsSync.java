@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
  * Brings this node's replica of a consensus group up to date, by a linearizable read. Runs on the
  * event loop.
  *
- * <p>Access control uses this class for the metadata group (group 1), which stores the users and
- * their rights, and also asks it whether those rights are too stale to trust. The server of etcd's
- * API uses this class for other groups too.
+ * <p>The main use is for the metadata group (group 1), which stores the users and their rights. For
+ * that group, this class also tells access control whether the node's copy of the rights is too
+ * stale to trust. The code that serves etcd's API uses this class for other groups too.
  */
 public final class RightsSync {
 
@@ -110,9 +110,9 @@ public final class RightsSync {
     }
 
     /**
-     * Notifies the listeners that the read has ended, but only in a later task of the event loop.
-     * The read may have brought new user rights, and this node's other consensus groups do not see
-     * those rights until the current loop iteration ends.
+     * Schedules an event loop task that tells the listeners that the read has ended. The delay
+     * matters if this node has just applied a change of user rights: the node's other consensus
+     * groups see the change only after the current loop iteration.
      */
     private void ended(List<Listener> asked, boolean isCurrent) {
         loop.execute(() -> {

@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
     /**
-     * The lowest expected speed at which a member hashes and checks its snapshot. The timeout for
-     * taking a snapshot is extended by the time that hashing and checking take at this speed.
+     * The lowest speed at which a member is expected to hash and check its snapshot. The timeout
+     * for taking a snapshot is extended by the size of the member's store divided by this speed.
      */
     private static final long CHECKED_BYTES_PER_SECOND = 16 << 20;
 

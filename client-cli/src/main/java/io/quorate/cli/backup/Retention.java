@@ -26,9 +26,9 @@ final class Retention {
     private final List<Entry> own;
 
     /**
-     * The manifests that record a rollback of the cluster's disks to an older state. The {@code
-     * forks} field of each manifest lists the earlier backups that contain writes lost in a
-     * rollback.
+     * The manifests of the backups that were saved after the cluster's disks were rolled back to an
+     * older state. The {@code forks} field of such a manifest lists the earlier backups whose
+     * writes the cluster lost.
      */
     private final List<BackupManifest> afterForks;
 
@@ -74,9 +74,10 @@ final class Retention {
     }
 
     /**
-     * Whether a backup was saved from this cluster since its last restore or failover. False if the
-     * cluster has since lost some of the backup's writes, because its disks were rolled back. One
-     * sign of such a rollback is that the backup's revision is higher than the cluster's.
+     * Whether a backup belongs to this cluster's present data. The backup must have been saved from
+     * this cluster since its last restore or failover. The cluster must also still have all of the
+     * backup's writes, which it can lose if its disks are rolled back to an older state. A backup
+     * with a higher revision than the cluster's is one sign of such a rollback.
      */
     private boolean isCurrent(Entry entry) {
         return hasId()
@@ -153,12 +154,12 @@ final class Retention {
     }
 
     /**
-     * Finds the backups that contain writes lost in a rollback of the cluster's disks. Considers
-     * only backups saved since the last restore or failover.
+     * Finds the backups with writes that the cluster lost when its disks were rolled back to an
+     * older state. Considers only backups saved since the last restore or failover.
      *
-     * <p>Right after a rollback, such a backup has a higher revision than the cluster. That
-     * evidence disappears as new writes raise the cluster's revision. So each new manifest records
-     * the backups found, including those that earlier manifests recorded.
+     * <p>Such a backup has a higher revision than the cluster, but only until new writes raise the
+     * cluster's revision. So each new backup's manifest records this method's result, and later
+     * calls include the recorded results.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
@@ -191,10 +192,10 @@ final class Retention {
     }
 
     /**
-     * The timeline ids of the backups that are not this cluster's own. (Each restore or failover
-     * begins a new timeline of a cluster's data.) kvctl suggests these ids for {@code kvctl backup
-     * delete --history}. The id of this cluster's current timeline is left out, because that
-     * command would then delete current backups too.
+     * The ids that kvctl suggests for {@code kvctl backup delete --history}, to delete the backups
+     * that are not this cluster's own. Each id names a timeline: a cluster's data from one restore
+     * or failover to the next. Leaves out this cluster's current timeline, so that the suggested
+     * command cannot delete current backups.
      */
     List<String> foreignHistories() {
         return foreign().stream()

@@ -29,8 +29,8 @@ record LockFile(Path path, FileChannel channel) implements AutoCloseable {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * Written to the lock file after the file is deleted. A process that still has the deleted file
-     * open sees this mark, and learns that locking that file no longer excludes anyone.
+     * The byte that the lock's holder writes to the lock file after deleting it. The byte tells
+     * waiting processes, which still have the deleted file open, to open a new lock file.
      */
     private static final byte[] RELEASED_MARK = {'.'};
 

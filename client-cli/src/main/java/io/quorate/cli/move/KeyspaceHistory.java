@@ -17,8 +17,9 @@ import java.util.Optional;
 
 /**
  * Identifies a keyspace's timeline: the period since its last restore, disaster recovery or wipe.
- * ("History" in the name does not mean the MVCC history.) Such an event can lose keys, so exports
- * and import checkpoints record the timeline, and later check that it is unchanged.
+ * Those events can lose keys, so exports and import checkpoints record the timeline, and later
+ * check that it is unchanged. Despite its name, this record has nothing to do with the MVCC
+ * history.
  *
  * @param epoch a counter that rises at each restore, standby promotion and disaster recovery of the
  *     cluster

@@ -302,9 +302,9 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // If the keyspace's revision is above etcd's, treat it as 0. Even a new, empty keyspace can
-        // report such a revision, and that should not prevent the import. If the keyspace really
-        // has earlier writes in its MVCC history, the cluster itself refuses the import.
+        // Even a new, empty keyspace can report a higher revision than etcd's. Treat such a
+        // revision as 0, so that it does not prevent the import. This is safe: if the keyspace has
+        // earlier writes in its MVCC history, the cluster itself refuses the import.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)

@@ -32,8 +32,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Assembles the dispatcher, the router and etcd's API of one node, and gives them the services of
- * each group that the node holds. Runs on the event loop.
+ * Assembles the parts of a node that handle clients' calls: the {@link Dispatcher} checks each
+ * call, the {@link Router} chooses where the call is served, and {@link EtcdApi} translates etcd's
+ * calls. Registers the services of each of the node's groups with these parts. Runs on the event
+ * loop.
  */
 public final class NodeApi {
 

@@ -90,9 +90,10 @@ public final class RingRequests {
     }
 
     /**
-     * The replicas and quorum settings that a keyspace will have after this alter request. What the
-     * request leaves out is derived from the keyspace's current configuration. If an earlier change
-     * is still pending, the result of that change counts as the current configuration.
+     * The replicas and quorum settings that a keyspace will have after this alter request. Settings
+     * that the request omits are derived from the keyspace's current configuration. If an earlier
+     * change is still in progress, they are derived from that change's target configuration
+     * instead.
      *
      * @param hosts supplies the members that can hold a replica. Called only if the request names
      *     replicas or changes their number

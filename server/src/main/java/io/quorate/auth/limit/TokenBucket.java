@@ -12,17 +12,18 @@ public final class TokenBucket {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Caps a user's negative balance: the bucket never needs longer than this to refill. Without a
-     * cap, the balance could fall without limit, because watch responses are never delayed and take
-     * tokens even from an empty bucket.
+     * The longest time that a user's bucket can need to refill, which caps its negative balance.
+     * Without the cap, watches could lower the balance without limit: their responses are never
+     * delayed, and take tokens even from an empty bucket.
      */
     private static final long USER_REFILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerToken;
 
     /**
-     * The bucket counts as empty, and requests must wait, while it needs longer than this to
-     * refill. (The bucket stores no token count, only the time at which it will be full.)
+     * The time that an empty bucket needs to become full. The bucket stores no token count, only
+     * the time at which it will be full. Requests must wait while that time is more than {@code
+     * emptyNanos} away.
      */
     private final long emptyNanos;
 

@@ -43,9 +43,9 @@ final class CsvDump {
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
     /**
-     * Matches a cell of a tab-separated file that seems to have swallowed the following rows,
-     * because it contains a line break and later a tab. This happens if a value merely begins with
-     * a quote character: the parser takes everything up to the next quote as one cell.
+     * Detects a cell of a tab-separated file that has swallowed the rows after it. The sign is a
+     * line break and then a tab within the cell. The cause is a value that happens to begin with a
+     * quote character: the parser takes everything up to the next quote as one cell.
      */
     private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");
 
@@ -84,8 +84,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // The line that was taken for the header lies inside a quoted multi-line cell,
-                    // so it might not be the real header.
+                    // Header detection picked a line that turns out to lie inside a quoted
+                    // multi-line cell. That line might be data, so refuse the file.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }
