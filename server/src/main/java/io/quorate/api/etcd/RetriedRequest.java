@@ -270,12 +270,13 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this is a forwarded Lock or Campaign whose repetition would take over its queue entry.
-     * A request without a lease would get a new lease, and wait behind its own first entry.
+     * Whether this is a forwarded Lock or Campaign whose repetition would take over its queue
+     * entry. A request without a lease would get a new lease, and wait behind its own first entry.
      */
     private boolean isForwardedLock() {
         return (request instanceof EtcdLock.LockRequest lock && lock.getLease() != 0)
-                || (request instanceof EtcdElection.CampaignRequest campaign && campaign.getLease() != 0);
+                || (request instanceof EtcdElection.CampaignRequest campaign
+                        && campaign.getLease() != 0);
     }
 
     private boolean isIdempotent() {
