@@ -92,8 +92,8 @@ public final class RingWrites {
     }
 
     /**
-     * Sets each key to exactly the given values. A key may have several values only in a keyspace
-     * that keeps concurrent values (siblings) or sets. A counter's value must be a number.
+     * Replaces each key's values with the given ones. Pass several values for a key only if the
+     * keyspace's conflict type is SIBLINGS or SET. For COUNTER, the value must be a number.
      *
      * @throws KvException on failure; some or all of the keys may still have been stored
      */

@@ -102,10 +102,11 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // This exit code is used only if the command changed no key, so it must not be
-            // OUTCOME_UNKNOWN, which says that keys may have changed. Use UNREACHABLE instead. The
-            // case arises because even a read can have an unknown outcome: reading a lease's TTL
-            // goes through the consensus log, like a write.
+            // Even a read can fail with an unknown outcome, because reading a lease's TTL goes
+            // through
+            // the consensus log. Exit with UNREACHABLE then. OUTCOME_UNKNOWN would say that keys
+            // may
+            // have changed, but failed() uses this exit code only if none did.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

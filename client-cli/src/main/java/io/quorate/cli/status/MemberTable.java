@@ -47,8 +47,8 @@ final class MemberTable {
     }
 
     /**
-     * Adds the address column. Every table needs this column, because the row of a member that is
-     * down shows the member's address.
+     * Adds the address column. Always call this before {@link #build}, which uses the column's
+     * position to lay out the rows of members that are down.
      */
     MemberTable address() {
         return column(ADDRESS, (row, _) -> row.address());

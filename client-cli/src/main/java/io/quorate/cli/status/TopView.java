@@ -27,7 +27,10 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
         return new TopView(cluster, atNanos, Map.of(), new TopGroups(groups, Map.of()));
     }
 
-    /** The next screen of {@code kvctl top}, with the rates since this screen was sampled. */
+    /**
+     * Builds the next screen of {@code kvctl top} from a new sample. Its rates cover the time
+     * between the previous sample and the new one.
+     */
     TopView next(MemberStatuses now, List<GroupView> groupsNow, long nowNanos) {
         double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
         Map<String, Double> rates = rates(applied(cluster), applied(now), seconds);

@@ -34,9 +34,11 @@ import java.util.stream.Stream;
                 scrub at four times their usual rate, and every minute a backup is saved and a
                 replica moves.
 
-                After each round the load pauses, the history is compacted, and the nodes collect
-                their garbage. The run fails if a figure grows beyond its limit after the first
-                third of the rounds. The rate has no limit, because it depends on the machine.
+                The load first fills the nodes' caches and logs, which takes a fixed number of
+                updates. After each round that follows, the load pauses, the history is compacted,
+                and the nodes collect their garbage. The run fails if a figure grows beyond its
+                limit after the first third of the rounds. The rate has no limit, because it
+                depends on the machine.
                 Needs jcmd of a JDK 25, in JAVA_HOME or under /usr/lib/jvm.
                 """)
 final class LongRun extends Scenario {
@@ -45,6 +47,11 @@ final class LongRun extends Scenario {
     private static final List<String> NODES = List.of("n0", "n1", "n2", "n3");
     private static final int UPDATERS = 8;
     private static final int WATCHERS = 2;
+
+    /** After so many updates the caches and logs are full, and the nodes should grow no more. */
+    private static final int FILLING_UPDATES = 200_000;
+
+    private static final int FILLING_STEP_SECONDS = 60;
     private static final Duration LEASE_PAUSE = Duration.ofMillis(20);
     private static final Duration COMPACTION_PAUSE = Duration.ofSeconds(10);
     private static final Duration MOVE_PAUSE = Duration.ofMinutes(1);
@@ -90,6 +97,10 @@ final class LongRun extends Scenario {
             client.placement().pause();
             List<ChurnLoad> loads = List.of(inDefault, inPlaced);
             Path backups = directory();
+            while (updates(loads) < FILLING_UPDATES) {
+                double rate = runRound(FILLING_STEP_SECONDS, loads, groups, backups);
+                check(rate > 0, "no update has succeeded in a minute");
+            }
             printHead(
                     Stream.concat(
                                     Stream.of("round"),
@@ -97,7 +108,7 @@ final class LongRun extends Scenario {
                             .toArray(String[]::new));
             List<Map<Figure, Double>> samples = new ArrayList<>();
             for (int round = 1; round <= rounds; round++) {
-                double rate = runRound(loads, groups, backups);
+                double rate = runRound(seconds, loads, groups, backups);
                 loads.forEach(ChurnLoad::compactAll);
                 samples.add(sample(cluster, jcmd, rate));
                 printRow(Integer.toString(round), samples.getLast(), "%,.1f");
@@ -107,7 +118,8 @@ final class LongRun extends Scenario {
     }
 
     /** Returns the updates a second. */
-    private double runRound(List<ChurnLoad> loads, PlacedGroups groups, Path backups) {
+    private static double runRound(
+            int seconds, List<ChurnLoad> loads, PlacedGroups groups, Path backups) {
         long before = updates(loads);
         long endNanos = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         List<CompletableFuture<Void>> tasks = new ArrayList<>();

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Timeout;
 import java.util.List;
 
 /** A short form of the long run, whose scenario fails if the nodes grow. */
-@Timeout(1_200)
+@Timeout(1_800)
 class LongRunIT {
 
     @Test
     void theNodesDoNotGrow() {
         String output =
-                BenchScript.run(Distribution.freshDirectory("long-run"), "long-run --seconds=110");
+                BenchScript.run(Distribution.freshDirectory("long-run"), "long-run --seconds=60");
 
         System.out.println(output);
         assertTrue(BenchScript.tableRows(output).getLast().startsWith("trend"), output);
