@@ -103,10 +103,8 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
 
         private static Cause of(KvException why) {
             // Even a read can fail with an unknown outcome, because reading a lease's TTL goes
-            // through
-            // the consensus log. Exit with UNREACHABLE then. OUTCOME_UNKNOWN would say that keys
-            // may
-            // have changed, but failed() uses this exit code only if none did.
+            // through the consensus log. Exit with UNREACHABLE then. OUTCOME_UNKNOWN would say that
+            // keys may have changed, but failed() uses this exit code only if none did.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

@@ -78,7 +78,7 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
         return GetRequest.newBuilder().setContext(context()).setKey(keys.start()).build();
     }
 
-    /** Translates the response to {@link #get}. */
+    /** Converts the result of the {@link #get} request into an etcd range response. */
     Etcd.RangeResponse.Builder toEtcd(EtcdCall call, GetResponse found) {
         var response = Etcd.RangeResponse.newBuilder().setHeader(call.header(found.getHeader()));
         if (!found.hasKv() || keys.isEmpty()) return response;
