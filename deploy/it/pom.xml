@@ -209,7 +209,6 @@
             <exclude>**/PatroniIT.java</exclude>
             <exclude>**/CurvesIT.java</exclude>
             <exclude>**/BenchIT.java</exclude>
-            <exclude>**/LongRunIT.java</exclude>
             <exclude>**/DoctorAtScaleIT.java</exclude>
             <exclude>**/LargeClusterIT.java</exclude>
             <exclude>**/*$*</exclude>
