@@ -9,7 +9,6 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.placement.ReplicaSet;
 import io.quorate.core.placement.Zones;
 import io.quorate.replica.placement.NodeReports;
-import io.quorate.replica.placement.PlacementMessage;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,9 +60,7 @@ public record ReplicaLocator(
      * from the site where the leaders run.
      */
     private boolean servesThisSite(NodeId node) {
-        return reports.isUp(node)
-                && !isInOtherSite.test(node)
-                && reports.of(node).map(PlacementMessage.Report::knowsFirstLeader).orElse(true);
+        return reports.isUp(node) && !isInOtherSite.test(node) && !reports.isCutOff(node);
     }
 
     /**

@@ -333,11 +333,7 @@ public final class PlacementReconciler {
     /** The connected nodes, without those that report that they have lost contact with group 1. */
     Set<NodeId> inContactWithFirstGroup() {
         var nodes = new TreeSet<>(scheduler.connected());
-        nodes.removeIf(node ->
-                reports.isUp(node)
-                        && reports.of(node)
-                                .filter(report -> !report.knowsFirstLeader())
-                                .isPresent());
+        nodes.removeIf(reports::isCutOff);
         return nodes;
     }
 }

@@ -90,6 +90,11 @@ public final class NodeReports {
         return now - heard < silentNanos && isReachable.test(node);
     }
 
+    /** Whether a node is up, but reports that it knows no leader of group 1. */
+    public boolean isCutOff(NodeId node) {
+        return isUp(node) && of(node).filter(report -> !report.knowsFirstLeader()).isPresent();
+    }
+
     /** The leader of a placed group, if a node that is up claims to be it. */
     public Optional<Leader> leader(GroupId group, ReplicaSet set) {
         return claims(group, set).filter(leader -> isUp(leader.node)).max(BY_TERM);
