@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.stub.ClientCalls;
 import io.quorate.cli.bench.KvTarget;
 import io.quorate.cli.bench.Target;
+import io.quorate.deploy.harness.Polling;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
@@ -69,8 +70,12 @@ final class EtcdTarget implements Failover.Writer {
 
     /** From now on requests go to the leader. */
     void followLeader() {
-        chosen = leaderOfAll();
-        Scenario.check(chosen >= 0, "etcd has no leader");
+        Polling.await(
+                "all members answer, and one leads",
+                () -> {
+                    chosen = leaderOfAll();
+                    return chosen >= 0;
+                });
     }
 
     /** Tries one member for a tenth of a second. If that fails, the next call tries the next. */

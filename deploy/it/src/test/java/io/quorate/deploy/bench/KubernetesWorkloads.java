@@ -54,7 +54,7 @@ final class KubernetesWorkloads {
         System.setProperty("http.maxConnections", "256");
         plane = new ControlPlane(directory);
         plane.startApiServer(String.join(",", endpoints), false);
-        Polling.await("the API server has its namespaces", this::hasNamespaces);
+        Polling.retry("the API server has its namespaces", _ -> hasNamespaces());
         sockets = plane.tls().getSocketFactory();
         for (int i = 0; i < OBJECTS; i++) send(sockets, "POST", KEPT, configMap(i, 0));
     }
@@ -66,7 +66,7 @@ final class KubernetesWorkloads {
                 send(trusting, "GET", "namespaces/" + name, "");
             return true;
         } catch (IOException notYet) {
-            return false;
+            throw new Polling.InvalidAttemptException(notYet.toString());
         }
     }
 

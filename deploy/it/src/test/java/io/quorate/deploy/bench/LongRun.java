@@ -1,7 +1,6 @@
 package io.quorate.deploy.bench;
 
 import io.quorate.client.KvClient;
-import io.quorate.client.Placement;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.Polling;
@@ -157,9 +156,7 @@ final class LongRun extends Scenario {
 
     /** Moves the replica of the node after the free one, so that each node has its turn. */
     private static void moveAndSave(PlacedGroups groups, Path backups) {
-        Placement.Group group = groups.settled(PLACED);
-        String free =
-                NODES.stream().filter(id -> !group.replicas().contains(id)).findAny().orElseThrow();
+        String free = PlacedGroups.freeNode(groups.settled(PLACED), NODES);
         groups.move(PLACED, NODES.get((NODES.indexOf(free) + 1) % NODES.size()), free);
         groups.cluster().repeatUntilDone("backup save " + backups + " --keep 2");
     }

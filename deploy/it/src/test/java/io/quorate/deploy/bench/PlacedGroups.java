@@ -4,6 +4,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Placement;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Creates and moves the placed groups of a benchmark, by their keyspaces. */
@@ -29,6 +30,11 @@ record PlacedGroups(Cluster cluster, KvClient client) {
                                 && group.move().isEmpty()
                                 && !group.leader().isEmpty())
                 .findAny();
+    }
+
+    /** One of these nodes that has no replica of the group. */
+    static String freeNode(Placement.Group group, List<String> nodes) {
+        return nodes.stream().filter(id -> !group.replicas().contains(id)).findAny().orElseThrow();
     }
 
     /** Returns when the move has ended. */

@@ -99,8 +99,7 @@ final class ReplicaMoves extends Scenario {
                         .filter(id -> id.equals(group.leader()) == ofLeader)
                         .findFirst()
                         .orElseThrow();
-        String to =
-                NODES.stream().filter(id -> !group.replicas().contains(id)).findAny().orElseThrow();
+        String to = PlacedGroups.freeNode(group, NODES);
         double before = p99(load.take());
         long begunNanos = System.nanoTime();
         groups.move(KEYSPACE, from, to);
