@@ -56,8 +56,8 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // Flushing is safe, because this I/O error came from a file and not from standard
-                // output.
+                // Write any buffered output before the error message. Standard output still works:
+                // this error came from a file, since the case above handles output errors.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

@@ -317,7 +317,10 @@ public final class Kvctl extends CommandContext implements Callable<Integer> {
         help.sectionKeys(sections).sectionMap().put(SECTION_KEY_COMMAND_LIST, CommandList::render);
     }
 
-    /** A shared option's value from the environment, or null to use picocli's own default. */
+    /**
+     * The value of a global option's environment variable. Returns null if there is none, so that
+     * picocli uses the option's own default.
+     */
     private static String fromEnvironment(ArgSpec argument, Streams streams) {
         if (!(argument instanceof OptionSpec option)) return null;
         if (!option.inherited() && option.scopeType() != ScopeType.INHERIT) return null;

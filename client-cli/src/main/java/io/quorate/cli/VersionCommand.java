@@ -14,7 +14,10 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Prints the version. A plain {@code kvctl version} prints it without loading picocli or gRPC. */
+/**
+ * Prints the version. For a plain {@code kvctl version}, {@code Kvctl} calls {@code printText}
+ * directly, so that neither picocli nor gRPC is loaded.
+ */
 @Command(
         name = "version",
         description = "Prints the version of this kvctl.",

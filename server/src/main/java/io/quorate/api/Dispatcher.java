@@ -160,8 +160,8 @@ public record Dispatcher(
         }
 
         /**
-         * Runs the steps for a newly opened call. A caller who may not use the method is refused
-         * before any request is read.
+         * Authenticates and authorizes a new call, and starts reading its requests. A caller who
+         * may not use the method is refused before any request is read.
          */
         Dispatch<Q, A> open() {
             steps.run(
@@ -172,11 +172,11 @@ public record Dispatcher(
             return this;
         }
 
-        /** Runs the steps of one request. */
+        /** Authorizes one request, checks it against the limits, and accepts it. */
         @Override
         public void onMessage(Q request) {
-            // The request might have waited in its socket while the event loop was paused. So move
-            // its arrival time back by the length of that pause.
+            // Estimate when the request arrived. If the event loop has just stalled, as in a
+            // garbage collection, the request may have waited in its socket for the whole stall.
             long arrivedNanos = System.nanoTime() - checks.pausedNanos().getAsLong();
             steps.run(
                     () -> chooseGroup(request),
@@ -185,7 +185,9 @@ public record Dispatcher(
                     () -> accept(withTimeLeft(request, arrivedNanos)));
         }
 
-        /** Runs the last steps, when the client has sent all its requests. */
+        /**
+         * Called when the client has sent all its requests. Starts the call if it has not started.
+         */
         @Override
         public void onHalfClose() {
             steps.run(this::authorizeAgainIfOutdated, this::halfClose);
@@ -228,9 +230,10 @@ public record Dispatcher(
         }
 
         private void startReading() {
-            // Lift the stricter memory limits of unauthenticated calls once the caller is
-            // identified. An etcd call can start under those limits despite a valid credential,
-            // because a node that lags behind the leader might not know the credential yet.
+            // Unauthenticated calls have stricter memory limits. Lift those limits now if the
+            // caller is identified. Even an etcd call with a valid credential can begin as
+            // unauthenticated, if this node lags behind the leader and does not know the credential
+            // yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             meter.chargeTo(authorizer.group());
             if (type != MethodType.UNARY) access.opened(this);
@@ -335,7 +338,7 @@ public record Dispatcher(
          * time that the batch has already waited on this node. Does so even if the batch will be
          * forwarded to another member. Any other request is returned unchanged.
          */
-        @SuppressWarnings("unchecked") // The batch keeps its type.
+        @SuppressWarnings("unchecked") // Safe: both input and result are a PipelineRequest.
         private Q withTimeLeft(Q request, long arrivedNanos) {
             return request instanceof PipelineRequest batch
                     ? (Q) WriteTimeouts.after(batch, System.nanoTime() - arrivedNanos)
@@ -359,9 +362,9 @@ public record Dispatcher(
         }
 
         /**
-         * Authorizes a held-back request again if the earlier authorization is out of date. A call
-         * with a single request is not served until the client has finished sending, and by then
-         * the permissions may have changed or the token may have expired.
+         * Authorizes the call's first request again, if its authorization is out of date. A call
+         * with a single request is not served until the client has finished sending. By then, the
+         * permissions may have changed, or the token may have expired.
          */
         private void authorizeAgainIfOutdated() {
             if (first.isPresent() && authorizer.isOutdated()) authorize(first);

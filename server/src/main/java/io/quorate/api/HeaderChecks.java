@@ -23,9 +23,8 @@ import java.util.function.Supplier;
  * the event loop.
  *
  * @param lostDisk supplies the error to send if this node has lost its disk. This error takes
- *     precedence over "wrong cluster", which would hide the real cause. Both errors apply if the
- *     cluster was once restored from a backup, because the node then restarts with the wrong
- *     cluster id
+ *     precedence over "wrong cluster", which would hide the real cause: in a cluster that was
+ *     restored from a backup, a node that loses its disk restarts with the wrong cluster id
  * @param isBeforeEpoch tests whether this node's epoch is lower than an epoch that a client has
  *     seen. The epoch rises each time the cluster is restored or a standby site is promoted
  * @param pausedNanos supplies an upper bound on how long the current request has waited in its

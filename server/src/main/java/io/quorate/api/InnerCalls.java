@@ -54,7 +54,7 @@ public final class InnerCalls {
         List.copyOf(open).forEach(InnerCall::ready);
     }
 
-    /** Cancels the open calls. Their callers get {@code CANCELLED}. */
+    /** Cancels all open inner calls, and reports {@code CANCELLED} as the result of each. */
     public void cancelAll() {
         while (!open.isEmpty()) {
             InnerCall<?, ?> call = open.getLast();
@@ -85,12 +85,12 @@ public final class InnerCalls {
             call.start(dispatcher, headers, List.of(request));
         }
 
-        /** Ends the call without telling its caller. */
+        /** Cancels the call without notifying {@code caller}, the receiver of its responses. */
         public void cancel() {
             if (open.remove(this)) call.cancel();
         }
 
-        /** Signals that the caller can accept responses again. */
+        /** Signals that {@code caller}, the receiver of the responses, can accept more of them. */
         public void ready() {
             if (open.contains(this)) call.ready();
         }

@@ -24,9 +24,9 @@ final class KeyspaceSelection {
     private final boolean isPossible;
 
     /**
-     * The name of the keyspace for requests that name none. It comes from the call's keyspace
-     * header. Without that header, it is empty until authentication, and then names the user's own
-     * default ("home") keyspace, if the user has one.
+     * The keyspace for requests that name none. This is the call's keyspace header, if present.
+     * Otherwise it is the user's own default ("home") keyspace, which is known only after
+     * authentication. Empty if there is neither.
      */
     private Optional<String> name;
 
@@ -37,9 +37,9 @@ final class KeyspaceSelection {
     private boolean isMisrouted;
 
     /**
-     * Whether to refuse the latest request and tell the client to name the keyspace. True if the
-     * request named no keyspace and therefore went to the wrong consensus group: to the default
-     * group, while the caller's keyspace is stored in another.
+     * Whether to refuse the latest request and tell the client to name the keyspace. True if that
+     * request named no keyspace, and was sent to group 1 although the selected keyspace is in
+     * another consensus group.
      */
     private boolean needsName;
 
@@ -50,10 +50,10 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Whether a request that names no keyspace might belong in a keyspace other than the cluster's
-     * default. True if the call has the keyspace header, or if any user has their own default
-     * ("home") keyspace. Always false on the peer port, and for methods that do not operate in a
-     * keyspace.
+     * Whether this call might have a selected keyspace, which replaces the cluster's default
+     * keyspace in requests that name none. True if the call has the keyspace header, or if any user
+     * has their own default ("home") keyspace. Always false on the peer port, and for methods that
+     * do not operate in a keyspace.
      */
     boolean isPossible() {
         return isPossible;
@@ -84,8 +84,8 @@ final class KeyspaceSelection {
     }
 
     /**
-     * Wraps a listener so that each request that names no keyspace gets the selected keyspace's
-     * name, before the request is audited or authorized.
+     * Wraps a listener to fill in missing keyspace names. If a request names no keyspace, the
+     * wrapper inserts the selected keyspace's name. This happens before auditing and authorization.
      */
     <Q> ServerCall.Listener<Q> filling(ServerCall.Listener<Q> next) {
         if (!isPossible) return next;

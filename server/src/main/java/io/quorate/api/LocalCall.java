@@ -117,7 +117,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
             requested--;
             listener.onMessage(counted(requests.next()));
             if (requests.hasNext()) continue;
-            requests = Collections.emptyIterator(); // The old iterator would keep them in memory.
+            requests = Collections.emptyIterator(); // Frees the delivered requests.
             caller.sent();
             if (!isEnded) listener.onHalfClose();
         }
@@ -138,7 +138,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         inContext(() -> event.accept(service.orElseThrow()));
     }
 
-    /** Runs a step in the call's context. If the step throws, closes the call to free memory. */
+    /**
+     * Runs a step in the call's gRPC context. If the step throws, closes the call, so that the
+     * call's memory is released.
+     */
     private void inContext(Runnable step) {
         boolean hasReturned = false;
         try {
@@ -178,8 +181,8 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     }
 
     /**
-     * Ends the call. Notifies the service in a later event loop task, because the service may be
-     * sending a response right now.
+     * Ends the call. Notifies the service in a later event loop task. The service may be in the
+     * middle of sending a response, and an immediate callback would re-enter it.
      */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
@@ -218,7 +221,9 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         }
         if (isEnded) return;
         isEnded = true;
-        // As in gRPC, a call counts toward the memory limits until its client reads the responses.
+        // A call that has tracers counts against the node's limits on request memory and open calls
+        // until it ends. If the caller has not read all responses yet, delay the end. The call then
+        // keeps counting until the caller has read them, as a network call does.
         if (tracers.isEmpty() || caller.isReady()) end(status, Listener::onComplete);
         else unreadEnd = Optional.of(status);
         caller.ended(

@@ -36,7 +36,8 @@ public final class LocalClient {
 
     /**
      * @param services the gRPC services that the node offers to network clients
-     * @param tracerFactories the tracers of network clients' calls, which also trace local calls
+     * @param tracerFactories create the tracers for each in-process call. The node uses the same
+     *     factories for calls from the network
      */
     public LocalClient(
             EventLoop loop,
@@ -81,7 +82,8 @@ public final class LocalClient {
     }
 
     /**
-     * Looks up the client port's definition of a method, including its handler and interceptors.
+     * Looks up a method, with its handler and interceptors, in the gRPC services that the node
+     * offers to network clients.
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     <Q, A> ServerMethodDefinition<Q, A> served(MethodDescriptor<Q, A> method) {

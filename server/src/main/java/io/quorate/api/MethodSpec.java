@@ -63,8 +63,9 @@ public record MethodSpec<Q>(
          */
         OF_MEMBER,
         /**
-         * The method operates on one keyspace, or on that keyspace's consensus group. The keyspace
-         * can come from a gRPC header, or be the calling user's default ("home") keyspace.
+         * The method operates on one keyspace, or on that keyspace's consensus group. If a request
+         * names no keyspace, the call's keyspace header selects one. Without that header, the
+         * user's own default ("home") keyspace is used.
          */
         IN_KEYSPACE,
         /**

@@ -224,8 +224,9 @@ public final class MethodSpecs {
     private MethodSpecs() {}
 
     /**
-     * The spec of a method. gRPC's health and reflection methods are not in the table, and get a
-     * read-only spec. Throws {@code IllegalStateException} if the table lacks any other method.
+     * Looks up a method's spec in the table. gRPC's health and reflection methods have no entry,
+     * and get a read-only spec. For any other method without an entry, throws {@code
+     * IllegalStateException}.
      */
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {

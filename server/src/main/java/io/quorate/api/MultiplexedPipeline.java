@@ -124,8 +124,8 @@ final class MultiplexedPipeline extends ServerCall<PipelineRequest, PipelineResp
     }
 
     /**
-     * Delivers an event to the service, and then as many queued batches as the service has
-     * requested.
+     * Runs {@code event}, a callback such as {@code onReady}, on the service's listener. Then
+     * passes the service as many queued batches as it has requested.
      */
     private void toService(Consumer<Listener<PipelineRequest>> event) {
         Context before = context.attach();

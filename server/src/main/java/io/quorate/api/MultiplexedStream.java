@@ -42,9 +42,9 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
     private static final int REQUEST_FRAMES_MAX = 4_096;
 
     /**
-     * The most bytes of requests that all calls on this stream can have queued in total. This is
-     * room for four batches of the maximum size. Above the limit, the call with the largest queue
-     * fails. That call cannot be slowed down instead, because all calls share the stream's flow
+     * The limit on queued request bytes, summed over all calls on this stream. It has room for four
+     * batches of the maximum size. Above the limit, the call with the largest queue fails.
+     * Backpressure on just that call is impossible, because all calls share the stream's flow
      * control.
      */
     private static final int WAITING_BYTES_MAX = 8 << 20;
@@ -240,8 +240,8 @@ final class MultiplexedStream extends ServerCall.Listener<MultiplexRequest> {
      * Sends the final status of one multiplexed call. All calls on the stream share one credential,
      * so an {@code UNAUTHENTICATED} status ends the whole stream.
      *
-     * @param complete the call's completion callback. It is delayed until the client has read the
-     *     call's results, so that unread results count toward the user's limits, as they do for an
+     * @param complete the call's completion callback. It runs only after the client has read the
+     *     call's results. Until then, those results count toward the user's limits, as with an
      *     ordinary gRPC call
      */
     void ended(long id, Status status, Metadata trailers, Runnable complete) {

@@ -55,9 +55,9 @@ public record ReplicaLocator(
     }
 
     /**
-     * Whether the given node is up, is in this node's site, and can probably serve reads. The given
-     * node must know the leader of the cluster's metadata group. Otherwise it is probably cut off
-     * from the site where the leaders run.
+     * Whether the given node is up, is in this node's site, and can probably serve reads. A node
+     * that knows no leader of the metadata group (group 1) probably cannot serve reads: it is
+     * likely cut off from the site where the leaders run.
      */
     private boolean servesThisSite(NodeId node) {
         return reports.isUp(node) && !isInOtherSite.test(node) && !reports.isCutOff(node);

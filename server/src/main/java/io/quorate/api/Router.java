@@ -52,7 +52,8 @@ import java.util.function.Supplier;
  *   <li>Group 1, which stores the cluster's default keyspace.
  * </ol>
  *
- * <p>{@link RoutingHeaders} describes the exceptions that released clients rely on.
+ * <p>{@link RoutingHeaders} describes the exceptions to these rules, which keep existing clients
+ * working.
  *
  * <p><b>Step 2: choose the node.</b> {@link #route} returns a {@link CallRoute}, and the {@link
  * Forwarder} carries it out. A call that cannot be routed fails with a gRPC error, which can tell
@@ -87,7 +88,10 @@ public final class Router {
         LOCAL_LATER
     }
 
-    /** A group of which this node has a replica, and its services' methods by their full names. */
+    /**
+     * A group that has a replica on this node. {@code methods} holds the group's gRPC methods, by
+     * full method name.
+     */
     private record HostedGroup(
             GroupCalls calls, Map<String, ServerMethodDefinition<?, ?>> methods) {
 
@@ -135,10 +139,14 @@ public final class Router {
      * Decides which node serves a call to a consensus group. The first rule that applies wins:
      *
      * <ol>
-     *   <li>The {@link CallSplitter} takes over three kinds of call. A call with keys in other
-     *       partitions is split into one part per partition (possibly a single part). A request to
-     *       delete a keyspace that is partitioned or has lost its data goes to the metadata group
-     *       (group 1). A transaction across partitions goes to the lowest-numbered group involved.
+     *   <li>The {@link CallSplitter} takes over these calls:
+     *       <ul>
+     *         <li>A call with keys outside the partition that {@code group} stores is split into
+     *             one part per partition (possibly a single part).
+     *         <li>A request to delete a keyspace goes to the metadata group (group 1) if the
+     *             keyspace is partitioned or has lost its data.
+     *         <li>A transaction across partitions goes to the lowest-numbered group involved.
+     *       </ul>
      *   <li>If the group has lost its data, the call fails.
      *   <li>A call that another member has forwarded is served here, or refused. It is not
      *       forwarded again.
@@ -327,9 +335,9 @@ public final class Router {
     }
 
     /**
-     * Decides which node translates an etcd call into Quorate's API and runs it. If this node has a
-     * replica of the keyspace, this node does. Throws a gRPC error if the keyspace is lost or does
-     * not support etcd's API.
+     * Decides which node translates an etcd call into Quorate's API and runs it. The choice is this
+     * node if it has a replica of the keyspace. Throws a gRPC error if the keyspace has lost its
+     * data or does not support etcd's API.
      *
      * @param needsReplica whether the call can run only on a node with a replica of the keyspace.
      *     True for calls on keys, watches, leases, locks and elections, and for calls that inspect
@@ -380,9 +388,8 @@ public final class Router {
      * the client chooses groups itself, as the Java client does, and otherwise {@code selected}.
      *
      * @param named the group named in the call's headers; by default the metadata group (group 1)
-     * @param selected the group that stores the caller's keyspace. A header can select that
-     *     keyspace, and so can the port on which an etcd call arrives. Otherwise it is the user's
-     *     own default keyspace
+     * @param selected the group that stores the call's keyspace. That keyspace comes from a header
+     *     or from the port of an etcd call, or else is the user's default keyspace
      */
     static GroupId groupOf(GroupId named, GroupId selected, Metadata headers) {
         return RoutingHeaders.isRoutedByClient(headers) ? named : selected;

@@ -42,7 +42,11 @@ final class RoutingHeaders {
         return namesGroup(headers) || RedirectHeader.isIn(headers) || mayBeJavaClient(headers);
     }
 
-    /** The keyspaces by which to route a request; none if the client does its own routing. */
+    /**
+     * Returns the keyspaces that a request names, so that this node can route the request to their
+     * group. Returns {@code Target.NONE} if the request is not routed by keyspace, for example
+     * because the client chose the group.
+     */
     static <Q> Target targetOf(MethodSpec<Q> spec, Q request, Metadata headers) {
         if (spec.target().isEmpty() || RedirectHeader.isIn(headers) || namesGroup(headers))
             return Target.NONE;
@@ -59,9 +63,9 @@ final class RoutingHeaders {
         // If the keyspace is in another group, group 1 returns an error that tells the client which
         // header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // If the Java client addresses a quorum (leaderless) keyspace here, route the request to
-        // the default keyspace's group instead. That group returns an error, from which the client
-        // learns that the keyspace is a quorum keyspace. Only then does the client send the quorum
+        // If the Java client names a quorum (leaderless) keyspace, send the request to group 1,
+        // although the keyspace is not there. Group 1 returns an error that tells the client that
+        // this is a quorum keyspace. Until the client has seen that error, it omits the quorum
         // options and version vectors that the keyspace requires.
         return mayBeJavaClient(headers) ? target.neverRing() : target;
     }

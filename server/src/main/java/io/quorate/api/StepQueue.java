@@ -23,14 +23,14 @@ final class StepQueue {
         drain();
     }
 
-    /** Lets no step begin until {@link #resume}. */
+    /** Pauses the queue: no further step starts until {@link #resume} is called. */
     void pause() {
         isPaused = true;
     }
 
     /**
-     * Puts a step at the front of the queue. If the queue closes before the step runs, the step is
-     * dropped, so that the objects it references can be garbage-collected.
+     * Puts a step at the front of the queue. If the queue is closed before the step runs, the step
+     * is discarded. A closed queue therefore keeps none of the step's objects in memory.
      */
     void insert(Runnable next) {
         if (!isClosed) steps.addFirst(next);
@@ -45,7 +45,7 @@ final class StepQueue {
         return isPaused;
     }
 
-    /** Drops the steps that wait, and all that are added later. */
+    /** Discards the queued steps. Steps that are added later are discarded too. */
     void close() {
         isClosed = true;
         steps.clear();

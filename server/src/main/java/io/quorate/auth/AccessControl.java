@@ -58,7 +58,7 @@ public final class AccessControl {
         FORWARDED_ETCD
     }
 
-    /** A stream that is authorized again while it stays open. */
+    /** An open stream whose caller's permissions are checked again from time to time. */
     public interface OpenStream {
 
         boolean hasExpired();
@@ -288,7 +288,7 @@ public final class AccessControl {
         isOpen = rights.first().isOpen();
     }
 
-    /** Whether authentication was on at the last tick. Any thread may call this. */
+    /** Whether authentication was on when {@code tick()} last ran. Any thread may call this. */
     public boolean areUsersOn() {
         return areUsersOn;
     }
@@ -335,10 +335,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether this node keeps up with group 1, the consensus group that stores the users. True if
-     * the node knows the group's leader and has applied the log up to {@code awaitedIndex}. Each
-     * successful check sets {@code awaitedIndex} to the current commit index, which the node must
-     * reach to pass the next check.
+     * Whether this node keeps up with group 1, the consensus group that stores the users. The node
+     * must know the group's leader. It must also have applied the log up to {@code awaitedIndex}:
+     * the commit index at the time this method last returned true.
      */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)

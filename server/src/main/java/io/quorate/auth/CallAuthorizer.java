@@ -60,7 +60,10 @@ public final class CallAuthorizer {
          */
         record Doubtful() implements Verdict {}
 
-        /** Refused at once, without waiting for a newer copy of the rights. */
+        /**
+         * A final refusal. Unlike with {@code Refused}, the node does not first catch up with the
+         * leader.
+         */
         record Rejected(StatusRuntimeException why) implements Verdict {}
     }
 
@@ -173,13 +176,14 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Delays an UNAUTHENTICATED error until this node has fetched the latest users from the leader,
-     * so that the client's retry can succeed. {@code then} sends the error. Thread-safe.
+     * Prepares this node for the client's retry, and then runs {@code then}, which sends the client
+     * an UNAUTHENTICATED error. Thread-safe.
      *
-     * <p>This node causes such an error itself if it has missed a user's sign-out. It then forwards
-     * the user's calls with an outdated count of sign-outs, and the receiving member refuses them.
-     * The error is delayed only for callers with an API key or a certificate, because those
-     * credentials stay valid after a sign-out.
+     * <p>If the caller uses an API key or a certificate, this node first fetches the latest users
+     * from the leader. These credentials stay valid after their user signs out, so the error could
+     * be this node's fault. A forwarded call includes how often the user has signed out. If this
+     * node has missed a sign-out, it sends too low a count, and the receiving member refuses the
+     * call.
      */
     public void prepareRetry(Runnable then) {
         boolean outlastsSignOut =
@@ -277,9 +281,8 @@ public final class CallAuthorizer {
     /**
      * Authorizes the call and, if present, one of its requests.
      *
-     * @param permissions tests whether the user's permissions cover the request. Used only for
-     *     methods whose required permissions depend on the request, such as on the keys that it
-     *     names
+     * @param permissions tests whether the user's permissions cover the request. Used only if the
+     *     required permissions depend on the request's content, for example on its keys
      */
     public <Q> Verdict authorize(
             Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
@@ -382,7 +385,10 @@ public final class CallAuthorizer {
         return group().isFirst() ? ALLOWED : refused(Access.DENIED);
     }
 
-    /** Authorizes a node's own call. A node may use only the methods meant for members. */
+    /**
+     * Authorizes a call that another node makes on its own behalf, not for a user. Only the methods
+     * meant for members are allowed.
+     */
     private Verdict ofNode() {
         if (policy != AccessPolicy.ACCESS_MEMBER && policy != AccessPolicy.ACCESS_SIGNED_IN_OR_NODE)
             return rejected(Access.DENIED);
@@ -391,10 +397,14 @@ public final class CallAuthorizer {
     }
 
     /**
-     * Authorizes one request. If the caller lacks a permission, the request is refused, except in
-     * two cases that get {@link Verdict.Doubtful} and are decided later. A batch in the streaming
-     * Pipeline RPC has its operations checked one by one. An exactly-once write is checked by the
-     * state machine, which alone can tell whether it retries a write that already succeeded.
+     * Authorizes one request. If the caller lacks a permission, the request is refused. Two kinds
+     * of request get {@link Verdict.Doubtful} instead, and are decided later:
+     *
+     * <ul>
+     *   <li>A batch in the streaming Pipeline RPC. Its operations are checked one by one.
+     *   <li>An exactly-once write. It could be the retry of a write that already succeeded, and
+     *       only the state machine can tell.
+     * </ul>
      */
     private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // To set a password, a user other than root must have signed in with the old password,
@@ -428,7 +438,10 @@ public final class CallAuthorizer {
         return access == Access.ALLOWED ? ALLOWED : refused(access);
     }
 
-    /** Authenticates the caller and stores it in the permit. Returns the refusal, if any. */
+    /**
+     * Authenticates the caller, and records it in {@code permit} for later permission checks.
+     * Returns the refusal, if any.
+     */
     private Optional<Verdict> identify() {
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));

@@ -18,11 +18,12 @@ sealed interface Credential {
     record Invalid() implements Credential {}
 
     /**
-     * A verified client certificate, which can name a user.
+     * A verified client certificate, which may name a user.
      *
-     * <p>If the named user does not exist, the caller is normally treated as anonymous. But once
-     * any user has a personal default ("home") keyspace, such a certificate is refused. Otherwise a
-     * client with the wrong certificate could use the wrong keyspace without noticing.
+     * <p>A certificate that names no existing user normally makes the caller anonymous. But if any
+     * user in the cluster has their own default keyspace (a "home"), such a certificate is refused.
+     * Otherwise a user who presented the wrong certificate would silently work in the cluster's
+     * default keyspace instead of their home.
      */
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 

@@ -89,9 +89,9 @@ public final class KnownRights {
     }
 
     /**
-     * Sets the source of other nodes' status reports. This node needs the reports for the groups
-     * that it does not host, to learn which version of the users and roles those groups have
-     * applied.
+     * Sets the source of other nodes' status reports. The reports are needed for groups that have
+     * no replica on this node. They show which version of the users and roles each of those groups
+     * has applied.
      */
     public void follow(NodeReports ofNodes) {
         reports = Optional.of(ofNodes);
@@ -222,13 +222,15 @@ public final class KnownRights {
     }
 
     /**
-     * Whether a user is allowed to use a consensus group's leases, client registrations and
-     * revisions. All keyspaces in the group share these resources.
+     * Whether a user may use a consensus group's leases, client registrations and revisions. All
+     * keyspaces in the group share these resources.
      *
-     * <p>Only one case is refused: a tenant (a user with a personal default keyspace) calls group
-     * 1, but has no grant on any keyspace stored there. Group 1 stores the cluster's default
-     * keyspace. Other groups need no check here, because every call to them already requires a
-     * grant on the group's keyspace.
+     * <p>Only group 1 needs this check. It holds the cluster's default keyspace, so a call can
+     * reach it without any grant. A call to another group already requires a grant on that group's
+     * keyspace.
+     *
+     * <p>A user with a personal default keyspace (a "home") may use group 1's resources only with a
+     * grant on some keyspace in group 1. Users without a home always pass this check.
      */
     boolean sharesGroup(Privileges user, GroupId group) {
         return !user.user().hasHome()

@@ -84,7 +84,8 @@ final class OidcTokens {
     private final RecentlyUsed<Bytes, Long> refusals = new RecentlyUsed<>(VERIFIED_MAX);
 
     /**
-     * The calls that wait for each token to be verified. Thousands of calls may share one token.
+     * For each token that is being verified, the calls that are waiting for the result. Thousands
+     * of calls may share one token.
      */
     private final Map<String, List<Waiter>> waiters = new HashMap<>();
 
@@ -110,7 +111,10 @@ final class OidcTokens {
         this.loggedNanos = fetchedNanos;
     }
 
-    /** A token's cached credential, if it was verified by a key that the provider still has. */
+    /**
+     * Returns the cached credential of a token that was verified earlier. Empty if the token is not
+     * in the cache, or if the identity provider has since withdrawn the token's signing key.
+     */
     Optional<Credential> verified(String token) {
         return verified.get(Secrets.hashApiKey(token))
                 .filter(credential -> credential instanceof Credential.Jwt jwt && hasKeyOf(jwt));

@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
  */
 public record PageAuthorizer(AccessControl node, Executor loop) {
 
-    /** A request for a page, and who makes it. The secret is a token or an API key. */
+    /** The path and the sender of an HTTP request. The secret is a token or an API key. */
     public record Request(String path, InetAddress address, Optional<String> secret) {
 
         /** Omits the secret, because this text may reach a log. */

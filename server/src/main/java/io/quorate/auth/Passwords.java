@@ -148,7 +148,7 @@ public final class Passwords {
         return checks.remove(guess.hmac);
     }
 
-    /** How many passwords were checked by their slow hash. Any thread may call this. */
+    /** How many password checks had to compute the slow hash. Any thread may call this. */
     public long hashes() {
         return hashes;
     }

@@ -36,16 +36,22 @@ import java.util.function.Predicate;
 public final class Permit {
 
     /**
-     * The most keys that are checked one by one for write permission when a user revokes a lease
-     * that has no owner. The limit keeps the check from blocking the event loop. Only two kinds of
-     * user may revoke such a lease if it has more keys: users who may write to all keyspaces, and,
-     * if the lease's consensus group stores only one keyspace, that keyspace's owner.
+     * The most keys to check for write permission when a user revokes a lease that has no owner.
+     * The limit keeps the check from blocking the event loop. If the lease has more keys, only
+     * these users may revoke it:
+     *
+     * <ul>
+     *   <li>users who may write to all keyspaces;
+     *   <li>the keyspace's owner, if the lease's consensus group stores only one keyspace.
+     * </ul>
      */
     private static final int LEASE_KEYS_MAX = 1_000;
 
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
-    /** The permit for work outside any call. With authentication on, such work is anonymous. */
+    /**
+     * The permit used outside any call. If authentication is on, its caller is the anonymous user.
+     */
     public static final Permit ANONYMOUS = new Permit(NO_RIGHTS, GroupId.FIRST, "");
 
     /** The permit for a node's own requests, which are always allowed. */
@@ -90,12 +96,18 @@ public final class Permit {
         return OF_CALL.get(call);
     }
 
-    /** A copy of this permit for the commands that a member issues for a lock or an election. */
+    /**
+     * A copy of this permit that marks commands as lock or election operations. The state machine
+     * then checks the user's permission for the lock, and not for an ordinary write.
+     */
     public Permit forLock() {
         return new Permit(known, group, address, caller, Command.Purpose.LOCK);
     }
 
-    /** A copy of this permit for a part of the call that another group serves. */
+    /**
+     * A copy of this permit for another consensus group. Used when a call is split into sub-calls,
+     * one for each partition of a keyspace.
+     */
     public Permit in(GroupId other) {
         return new Permit(known, other, address, caller, purpose);
     }
@@ -124,7 +136,7 @@ public final class Permit {
         group = routed;
     }
 
-    /** The context in which {@link #ofCall} returns this permit. */
+    /** Returns a copy of the gRPC context that carries this permit, for {@link #ofCall} to find. */
     public Context addTo(Context context) {
         return context.withValue(OF_CALL, this);
     }
@@ -183,8 +195,8 @@ public final class Permit {
     }
 
     /**
-     * A guard that checks the caller's permission for the named lock. The check runs when a read of
-     * the lock's queue of waiters is served.
+     * Returns a permission check for reading the named lock's queue of waiters. The check runs when
+     * the read is served, and requires permission for that lock.
      */
     public ReadGuard locking(Bytes name) {
         return (state, keyspace) -> authorize(state, user -> user.coversLock(keyspace, name));
@@ -232,7 +244,7 @@ public final class Permit {
                 });
     }
 
-    /** The caller as an owner of leases. This identity decides which leases the caller may see. */
+    /** The caller's identity as a lease owner, which determines the leases that it can see. */
     public Owner owner(KeyValueMachine state) {
         return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
     }

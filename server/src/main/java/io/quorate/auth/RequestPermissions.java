@@ -128,9 +128,9 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
      * Whether the user may call {@code SkipRevisions}, which raises a consensus group's revision.
      * The user needs write permission on at least one key.
      *
-     * <p>A tenant, who has a keyspace of their own and no access to the default keyspace, must not
-     * raise the default keyspace's revision. So a tenant may not make this call to the group that
-     * stores the default keyspace (group 1).
+     * <p>Group 1 stores the default keyspace, so raising its revision affects that keyspace. A
+     * tenant may therefore not call {@code SkipRevisions} on group 1. A tenant is a user who has
+     * their own keyspace and no access to the default keyspace.
      */
     public boolean mayWriteSomewhere() {
         boolean isTenant = user.user().hasHome() && !user.sees(Keyspaces.DEFAULT);
@@ -146,9 +146,12 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether this read is part of a backup of a quorum (leaderless) keyspace, and the user has the
-     * backup permission. A backup makes such reads to find a replica that has all writes. These
-     * reads need no read permission, because the backup reveals all keys anyway.
+     * Whether this is a read for a backup of a quorum (leaderless) keyspace, by a user who has the
+     * backup permission. Such a read needs no read permission, because the backup reveals all keys
+     * anyway.
+     *
+     * <p>A backup first reads the keyspace to learn which writes exist. It then looks for one
+     * replica that has all those writes.
      */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
@@ -169,10 +172,10 @@ public record RequestPermissions(Privileges user, KnownRights known, GroupId gro
     }
 
     /**
-     * Whether the request is an exactly-once write whose permission check is left to the state
-     * machine. The write could be a retry, whose first attempt was applied before the user lost the
-     * permission. Only the state machine can tell. Denying such a retry here would wrongly tell the
-     * client that the write had no effect.
+     * Whether to leave this request's permission check to the state machine. This applies to
+     * exactly-once writes. Suppose that a write is applied, the user loses the permission, and the
+     * client then retries the write. Denying the retry here would wrongly tell the client that the
+     * write had no effect. Only the state machine knows whether the write was already applied.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

@@ -45,7 +45,7 @@ public final class RightsSync {
     static final int WAITING_BYTES_MAX = 4 << 20;
 
     private final Executor loop;
-    private final Consumer<ReplicaInput> firstGroup;
+    private final Consumer<ReplicaInput> replica;
     private final LongSupplier clock;
     private final Optional<Duration> staleMax;
     private List<Listener> waiting = new ArrayList<>();
@@ -58,18 +58,17 @@ public final class RightsSync {
     /**
      * Creates the object that brings one local replica up to date.
      *
-     * @param firstGroup sends requests to that replica. Despite the parameter's name, the replica
-     *     can belong to any consensus group
+     * @param replica sends requests to that replica, which can belong to any consensus group
      * @param staleMax how long the node keeps trusting its copy of the users and rights while the
      *     group has no leader; empty for no limit
      */
     public RightsSync(
             Executor loop,
-            Consumer<ReplicaInput> firstGroup,
+            Consumer<ReplicaInput> replica,
             LongSupplier clock,
             Optional<Duration> staleMax) {
         this.loop = loop;
-        this.firstGroup = firstGroup;
+        this.replica = replica;
         this.clock = clock;
         this.staleMax = staleMax;
         this.leaderSeenNanos = clock.getAsLong();
@@ -106,13 +105,13 @@ public final class RightsSync {
         waitingBytes = 0;
         isReading = true;
         var callback = ReadCallback.of((_, _) -> ended(asked, true), _ -> ended(asked, false));
-        firstGroup.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+        replica.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
     }
 
     /**
-     * Schedules an event loop task that tells the listeners that the read has ended. The delay
-     * matters if this node has just applied a change of user rights: the node's other consensus
-     * groups see the change only after the current loop iteration.
+     * Tells the listeners that the read has ended, but only in a later event loop task. The replica
+     * may have just applied a change of user permissions. This node's other consensus groups see
+     * that change only after the current loop iteration, and the listeners must not run earlier.
      */
     private void ended(List<Listener> asked, boolean isCurrent) {
         loop.execute(() -> {
@@ -135,7 +134,10 @@ public final class RightsSync {
         isTooStale = staleMax.isPresent() && now - leaderSeenNanos > staleMax.get().toNanos();
     }
 
-    /** Whether the node has lacked a leader for too long to trust the rights that it knows. */
+    /**
+     * Whether this node's copy of the user permissions is too stale to trust, because the node has
+     * had no leader for longer than {@code staleMax}.
+     */
     public boolean isTooStale() {
         return isTooStale;
     }

@@ -18,8 +18,8 @@ final class Age {
     private Age() {}
 
     /**
-     * Throws {@code IllegalArgumentException} unless {@code age} runs and accepts the recipients
-     * (the public keys to encrypt to).
+     * Throws {@code IllegalArgumentException} if the {@code age} program cannot be run, or if one
+     * of the recipients (the public keys to encrypt to) is invalid.
      */
     static void check(List<String> recipients) {
         // Reject a secret key here: age would quote it in its error message, which may be logged.
@@ -32,7 +32,7 @@ final class Age {
         }
     }
 
-    /** Throws {@code IllegalArgumentException} unless {@code age} runs. */
+    /** Throws {@code IllegalArgumentException} if the {@code age} program cannot be run. */
     static void checkIsInstalled() {
         try {
             run(

@@ -34,9 +34,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Writes a backup. Takes the snapshots of all consensus groups before downloading any, so that the
- * snapshots are close in time and agree on cross-group transactions. The snapshot of a quorum
- * (leaderless) keyspace is taken later, just before that keyspace is downloaded.
+ * Writes a backup. Takes the snapshots of all consensus groups before downloading any. These
+ * snapshots must be close in time, because a cross-group transaction should be in the snapshots of
+ * all its groups or in none. The snapshot of a quorum (leaderless) keyspace is taken later, just
+ * before that keyspace is downloaded.
  */
 final class Backup {
 
@@ -51,15 +52,16 @@ final class Backup {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Thrown when a backup is refused because it has only parts of a cross-group transaction. */
+    /** Thrown when a backup is refused because it has only part of a cross-group transaction. */
     static final class NotWhole extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
     /**
-     * The time limits for pausing cross-group transactions while all groups take their snapshots.
-     * Each attempt uses the next, longer limit. The pause must last until each member has flushed
-     * its store for the snapshot, but can end before the snapshot's files are hashed.
+     * How long cross-group transactions may be paused while all groups take their snapshots. The
+     * first attempt has the shortest limit, and each retry has the next longer one. A limit is long
+     * enough if every member can flush its store in that time. Hashing a snapshot's files does not
+     * need the pause.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -105,7 +107,7 @@ final class Backup {
         return doubts;
     }
 
-    /** Why the backup has only parts of some cross-group transactions; empty if all are whole. */
+    /** Describes why the backup has partial cross-group transactions; empty if it has none. */
     Optional<String> whyTorn() {
         return whyTorn;
     }
@@ -174,10 +176,10 @@ final class Backup {
     /**
      * Returns the group's snapshot for download; empty if the group was deleted. This is normally
      * the snapshot that a member took earlier in this backup. If the member has lost that snapshot,
-     * takes a replacement.
+     * this method takes a new one.
      *
-     * @throws KvException if the replacement has different cross-group transactions than the lost
-     *     snapshot. The backup could then contain only part of a transaction
+     * @throws KvException if the new snapshot and the lost one contain different cross-group
+     *     transactions. The new snapshot might then not match those of the other groups
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -212,9 +214,10 @@ final class Backup {
     }
 
     /**
-     * Takes a snapshot of each consensus group. If any snapshot has cross-group transactions,
-     * pauses new transactions and retakes all snapshots, so that no transaction is only partly
-     * backed up.
+     * Takes a snapshot of each consensus group. Snapshots taken at different times could have a
+     * cross-group transaction's writes in one group but not in another. So if any snapshot contains
+     * such a transaction, this method pauses new cross-group transactions and takes all snapshots
+     * again.
      */
     private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
         takeFirst(1, snapshots);
@@ -228,9 +231,10 @@ final class Backup {
             boolean isDrained = takeAllAtOnce(snapshots, duration);
             Set<GroupSnapshots.Tear> tears = snapshots.tears();
             whyTorn = tears.stream().findFirst().map(GroupSnapshots.Tear::describe);
-            // Stop retrying if the cluster's own data has a partly applied transaction, which a
-            // disaster recovery can leave behind. Assume so if no transaction was open, and yet the
-            // snapshots disagree exactly as they did in the previous attempt.
+            // Stop retrying if a transaction is only partly applied in the cluster itself, as can
+            // happen after a disaster recovery. New snapshots cannot fix that. This case is assumed
+            // when two things hold: the pause left no transaction open, and the snapshots have the
+            // same mismatches as in the previous attempt.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
@@ -239,8 +243,8 @@ final class Backup {
     }
 
     /**
-     * Pauses cross-group transactions and takes all snapshots again. Returns whether every group
-     * confirmed the pause and had no open transaction left.
+     * Pauses cross-group transactions and takes all snapshots again. Returns true if every group
+     * confirmed the pause and had finished its open transactions.
      */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
@@ -312,9 +316,9 @@ final class Backup {
     /**
      * Takes a group's snapshot, unless the group was deleted.
      *
-     * <p>Only the group's leader can confirm that the snapshot has all acknowledged writes. If the
-     * group has no leader, this method waits for an election, unless an earlier snapshot of this
-     * backup is already unconfirmed.
+     * <p>Only the group's leader can confirm that the snapshot has all acknowledged writes. So if
+     * the group has no leader, this method waits for an election. It does not wait if another
+     * snapshot is already unconfirmed, because the backup may then lack writes in any case.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {
@@ -393,7 +397,10 @@ final class Backup {
         return joining.orElseThrow(failures::getFirst);
     }
 
-    /** A revision that includes all acknowledged writes; empty if no majority confirms one. */
+    /**
+     * A revision that includes all of the group's acknowledged writes; empty if the group cannot
+     * reach a majority to confirm the revision.
+     */
     private static OptionalLong acknowledged(KvClient group, String keyspace) {
         try {
             return OptionalLong.of(ClusterHealth.confirmedRevision(group, keyspace));

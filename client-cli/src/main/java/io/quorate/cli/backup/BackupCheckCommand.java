@@ -45,8 +45,8 @@ abstract class BackupCheckCommand extends KvctlCommand {
         }
 
         /**
-         * A backup whose own path was given as the DEST argument: a file or directory from {@code
-         * kvctl snapshot save}, or a file copied out of a backup store.
+         * A single backup that the DEST argument names by its path. The backup is a file or
+         * directory from {@code kvctl snapshot save}, or a file copied out of a backup store.
          */
         record Local(Path path, boolean isEncrypted) implements Source {
             @Override

@@ -29,7 +29,8 @@ import java.util.zip.CRC32C;
  * @param firstSequence the sequence number of this history's first backup at the destination, even
  *     if that backup has been deleted since
  * @param revision the backup's revision in consensus group 1, which stores the default keyspace
- * @param lineage the cluster's histories, oldest first; empty before cluster version 10
+ * @param lineage the cluster's histories, oldest first. Empty if the cluster version (the feature
+ *     level that all members support) was below 10
  * @param revisions the revisions of the other groups in the backup, by group number
  * @param forks the earlier backups of this history that contain writes which the cluster later
  *     lost, because its disks were reverted to an older state
@@ -80,7 +81,10 @@ record BackupManifest(
 
     private static final Pattern FORK = Pattern.compile("fork: (\\d+) (\\d+)\n");
 
-    /** The id of the last history (timeline) in the list, as users see it, or {@link #UNKNOWN}. */
+    /**
+     * The id of the last history (timeline) in the list, in hexadecimal. Returns {@link #UNKNOWN}
+     * if the list is empty or that history has no id.
+     */
     static String historyOf(List<History> lineage) {
         boolean hasId = !lineage.isEmpty() && lineage.getLast().id() != 0;
         return hasId ? HexFormat.of().toHexDigits(lineage.getLast().id()) : UNKNOWN;
@@ -90,7 +94,7 @@ record BackupManifest(
         return historyOf(lineage);
     }
 
-    /** The cluster's id, as users see it. */
+    /** The cluster id in hexadecimal. */
     String cluster() {
         return HexFormat.of().toHexDigits(clusterId);
     }
@@ -114,9 +118,9 @@ record BackupManifest(
     }
 
     /**
-     * The index of this backup's timeline in {@code other}, a list of a cluster's timelines. (Each
-     * restore or failover begins a new timeline, called a {@code History}.) Empty if the backup's
-     * timeline is not in the list, or has no id.
+     * Finds this backup's history in the list {@code other}, and returns its index. Empty if the
+     * history is not in the list, or has no id. A history is a timeline of a cluster's data; each
+     * restore or failover begins a new one.
      */
     OptionalInt positionIn(List<History> other) {
         if (!hasId()) return OptionalInt.empty();

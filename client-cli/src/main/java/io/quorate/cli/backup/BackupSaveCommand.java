@@ -199,10 +199,10 @@ final class BackupSaveCommand extends Subcommand {
      * Throws if a restore or failover happened during the backup. Either event begins a new
      * timeline of the cluster's data (a {@code History}).
      *
-     * <p>A revision above the start of the current timeline shows that the backup belongs to that
-     * timeline. A valid backup can fail this test, because the loss of a consensus group begins a
-     * timeline without raising the revision. So an unchanged list of timelines is also accepted as
-     * proof.
+     * <p>A backup normally belongs to the current timeline only if its revision is above the
+     * timeline's starting revision. But the loss of a consensus group begins a timeline without
+     * raising the revision, so a valid backup can fail that test. A backup therefore also passes if
+     * no timeline was added while it ran.
      *
      * @param before the cluster's list of timelines, read before the backup began
      */

@@ -111,10 +111,10 @@ final class BackupStore implements AutoCloseable {
 
     private final Destination destination;
 
-    /** The manifests that were read, by the backup's name. A manifest never changes. */
+    /** A cache of manifests, keyed by backup name. Caching is safe: manifests never change. */
     private final Map<String, BackupManifest> manifests = new HashMap<>();
 
-    /** Why manifests could not be downloaded at the last listing, by the backup's name. */
+    /** The errors from downloading manifests during the last listing, keyed by backup name. */
     private final Map<String, IOException> unreadable = new HashMap<>();
 
     /** The size of each file, as of the last listing. */

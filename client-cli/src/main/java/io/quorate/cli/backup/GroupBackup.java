@@ -25,7 +25,8 @@ import java.util.function.Predicate;
 /**
  * Chooses the member from which to back up a consensus group, and takes a snapshot at that member.
  *
- * @param asked the status of the first member that answered the backup's status request
+ * @param asked the status that one member reported for this group. It names the group's members and
+ *     its leader
  */
 record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
 
@@ -40,8 +41,8 @@ record GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
      *
      * <p>The first choice is a member that has applied all acknowledged writes, preferably the
      * leader. The fallback is any member that has applied at least one log entry, preferably the
-     * first endpoint that answered. If the snapshot fails for a reason specific to the chosen
-     * member, such as a full disk, this method tries another member.
+     * member that answered the backup's status request ({@code asked}). If the snapshot fails for a
+     * reason specific to the chosen member, such as a full disk, this method tries another member.
      *
      * @param acknowledged a revision that includes all acknowledged writes; empty if no majority
      *     confirmed such a revision

@@ -61,7 +61,10 @@ final class GroupSnapshots implements AutoCloseable {
         held.put(group, snapshot);
     }
 
-    /** Removes a group's snapshot, which the caller must close. Empty if the group was deleted. */
+    /**
+     * Hands a group's snapshot over to the caller, who must close it. Empty if the group was
+     * deleted.
+     */
     Optional<HeldSnapshot> remove(int group) {
         return Optional.ofNullable(held.remove(group));
     }

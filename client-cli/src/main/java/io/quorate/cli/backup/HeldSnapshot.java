@@ -34,7 +34,10 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
         return taken.part();
     }
 
-    /** Reads one byte to keep the snapshot alive. Members release snapshots idle for a minute. */
+    /**
+     * Reads one byte of the snapshot to keep it alive. A member deletes a snapshot that has not
+     * been read for a minute.
+     */
     CompletableFuture<Bytes> touch() {
         try {
             List<SavedFile> files = SavedSnapshot.of(manifest()).files();

@@ -141,9 +141,9 @@ final class NewClusterOptions {
                 initialLearners
                         .map(names -> List.of(names.strip().split("\\s*,\\s*", -1)))
                         .orElseGet(() -> savedLearners(saved, addresses));
-        // A member that is not in the backup has no saved site (data center), and would form a site
-        // of its own. So give it the site of a voter that is in both the backup and the new
-        // cluster.
+        // Choose a site (data center) for the members that the backup does not list. If their site
+        // were left empty, they would count as a separate site. Use the site of a voter that is in
+        // both the backup and the new cluster.
         String primarySite =
                 saved.stream()
                         .filter(member -> addresses.containsKey(member.id()) && !member.isLearner())

@@ -50,9 +50,9 @@ final class NewestBackup {
     private static boolean precedes(Entry backup, Entry last, List<Entry> all) {
         BackupManifest newest = last.manifest().orElseThrow();
         if (backup.manifest().isEmpty()) {
-            // This backup has no manifest, so only an old release can have saved it. Treat it as
-            // older than the last backup only if the cluster was upgraded from an old release. It
-            // must also have been saved before every backup that has a manifest.
+            // This backup has no manifest, so an old release saved it. It counts as an earlier
+            // state of 'last' only if both conditions hold: the cluster was upgraded from an old
+            // release, and this backup is older than every backup that has a manifest.
             return isUpgraded(newest)
                     && all.stream()
                             .filter(entry -> entry.manifest().isPresent())
@@ -62,7 +62,10 @@ final class NewestBackup {
         return earlier.hasId() ? precedes(earlier, newest) : precedesWithoutId(earlier, newest);
     }
 
-    /** Whether the backup's cluster ever ran an old release that had no history (timeline) ids. */
+    /**
+     * Whether the backup's cluster ever ran a release that predates timeline ids. A timeline id
+     * identifies one history of the data, and changes with each restore or failover.
+     */
     private static boolean isUpgraded(BackupManifest backup) {
         return backup.lineage().isEmpty() || backup.lineage().getFirst().origin() == Origin.UPGRADE;
     }

@@ -74,10 +74,10 @@ final class Retention {
     }
 
     /**
-     * Whether a backup belongs to this cluster's present data. The backup must have been saved from
-     * this cluster since its last restore or failover. The cluster must also still have all of the
-     * backup's writes, which it can lose if its disks are rolled back to an older state. A backup
-     * with a higher revision than the cluster's is one sign of such a rollback.
+     * Whether a backup was saved from this cluster since its last restore or failover, and the
+     * cluster still has all of the backup's writes. A cluster loses writes if its disks are rolled
+     * back to an older state. One sign of a rollback is a backup with a higher revision than the
+     * cluster's.
      */
     private boolean isCurrent(Entry entry) {
         return hasId()
@@ -87,21 +87,22 @@ final class Retention {
     }
 
     /**
-     * Whether a backup from before a failover counts as this cluster's own. {@code kvctl backup
-     * save --keep} deletes only the cluster's own backups.
+     * Whether a backup was taken before a failover, and still counts as this cluster's own. This
+     * matters because {@code kvctl backup save --keep} deletes only the cluster's own backups.
      *
-     * <p>"Failover" here covers the promotion of a standby site, disaster recovery after the loss
-     * of a majority, and the loss of a consensus group or of replicas. Each failover begins a new
-     * timeline of the data (a {@code History}). A backup from an old timeline counts only if all of
-     * these hold:
+     * <p>Each failover ends one timeline of the data (a {@code History}) and begins a new one.
+     * Here, a failover is any of these: a standby site is promoted, the cluster recovers from a
+     * lost majority, or a consensus group or replicas are lost.
+     *
+     * <p>A backup from an old timeline is the cluster's own only if all of these hold:
      *
      * <ul>
      *   <li>Every later timeline began with a failover, and not, for example, with a restore.
-     *   <li>The backup is not the last backup of its timeline. That last backup is kept, because it
-     *       might hold writes that the failover lost.
-     *   <li>No backup of the old timeline is newer than the first backup of the current timeline. A
-     *       newer backup would show that the old timeline still runs, as a separate cluster.
-     *   <li>The backup holds no writes that were lost in a rollback of the cluster's disks.
+     *   <li>The old timeline has a later backup. The last backup of a timeline must be kept,
+     *       because it might hold writes that the failover lost.
+     *   <li>All backups of the old timeline are older than the first backup of the current
+     *       timeline. Otherwise the old timeline is still running, as a separate cluster.
+     *   <li>No rollback of the cluster's disks has undone writes that the backup holds.
      * </ul>
      */
     private boolean isBeforeFailover(Entry entry) {
@@ -154,12 +155,13 @@ final class Retention {
     }
 
     /**
-     * Finds the backups with writes that the cluster lost when its disks were rolled back to an
-     * older state. Considers only backups saved since the last restore or failover.
+     * Finds the backups that hold writes which the cluster has lost. The cluster loses writes if
+     * its disks are rolled back to an older state. Considers only backups saved since the last
+     * restore or failover.
      *
-     * <p>Such a backup has a higher revision than the cluster, but only until new writes raise the
-     * cluster's revision. So each new backup's manifest records this method's result, and later
-     * calls include the recorded results.
+     * <p>Right after a rollback, these backups have a higher revision than the cluster. That
+     * evidence disappears as new writes raise the cluster's revision. So each new manifest records
+     * this method's result, and later calls include the recorded results.
      */
     private List<Fork> forks(SortedMap<Integer, Long> revisions) {
         List<BackupManifest> earlier =
@@ -192,10 +194,10 @@ final class Retention {
     }
 
     /**
-     * The ids that kvctl suggests for {@code kvctl backup delete --history}, to delete the backups
-     * that are not this cluster's own. Each id names a timeline: a cluster's data from one restore
-     * or failover to the next. Leaves out this cluster's current timeline, so that the suggested
-     * command cannot delete current backups.
+     * The timeline ids of the foreign backups. A timeline is a cluster's data from one restore or
+     * failover to the next. kvctl suggests these ids for {@code kvctl backup delete --history}.
+     * This cluster's current timeline is left out, so that the suggested command cannot delete
+     * current backups.
      */
     List<String> foreignHistories() {
         return foreign().stream()
@@ -206,9 +208,9 @@ final class Retention {
     }
 
     /**
-     * The cluster's backups and leftovers of failed uploads that are old enough to delete. Counting
-     * back from {@code newest}, {@code count} complete backups are kept. Everything older has
-     * expired.
+     * The cluster's expired backups, and its expired leftovers of failed uploads. This method keeps
+     * {@code count} complete backups, counting back from and including {@code newest}. Everything
+     * older than the kept backups has expired.
      */
     List<Entry> expired(int count, Entry newest) {
         List<Entry> backups = own.stream().filter(Entry::isComplete).toList();

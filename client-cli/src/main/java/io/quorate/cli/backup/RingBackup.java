@@ -43,8 +43,8 @@ final class RingBackup {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * The timeout for a read from all replicas when one replica has just failed to report its
-     * status. That replica is probably down, so the timeout is short.
+     * The shorter timeout for a read from all replicas when one of them is probably down. A replica
+     * is presumed down if it did not answer when the backup fetched the members' status.
      */
     private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 

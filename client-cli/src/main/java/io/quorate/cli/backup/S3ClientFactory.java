@@ -200,8 +200,9 @@ final class S3ClientFactory {
     }
 
     /**
-     * Credentials that exchange the web identity token in a file for an IAM role's temporary keys,
-     * and renew the keys before they expire. The SDK's built-in provider would ignore the
+     * A credentials provider that signs in with a web identity token; empty if no token file is
+     * configured. The provider exchanges the token for an IAM role's temporary keys, and renews the
+     * keys before they expire. The SDK's built-in provider is not used, because it would ignore the
      * configured proxy and CAs.
      */
     private Optional<AwsCredentialsProvider> webIdentity(SdkHttpClient http) {

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A prefix in an S3 bucket. Only this class and its factory need the AWS SDK on the class path. */
+/**
+ * A backup destination under a key prefix in an S3 bucket. Only this class, {@code S3ClientFactory}
+ * and {@code RoleKeys} need the AWS SDK on the class path.
+ */
 final class S3Destination implements Destination {
 
     private static final Pattern URL =

@@ -147,8 +147,8 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Writes the backup to its file by way of {@code temp}, or to standard output if {@code temp}
-     * is empty.
+     * Writes the backup to {@code temp}, and then renames {@code temp} to the backup's file.
+     * Without {@code temp}, writes the backup to standard output.
      */
     private int save(KvClient client, Optional<Path> temp) throws IOException {
         OnFlaw unconfirmed = wantsUpToDate ? OnFlaw.REFUSE : OnFlaw.SAVE;
@@ -185,8 +185,8 @@ public final class SnapshotCommand extends Subcommand {
     }
 
     /**
-     * Prints the reasons why the backup might be missing acknowledged writes. Prints nothing if the
-     * output format is JSON, because standard error must then hold only one line.
+     * Prints on standard error why the backup might be missing acknowledged writes. Prints nothing
+     * with JSON output, where a failed command must print only one line: its JSON error.
      */
     private void printDoubts(Backup backup) {
         if (wantsJson()) return;

@@ -61,8 +61,8 @@ final class TxnPause implements AutoCloseable {
     }
 
     /**
-     * Keeps the paused groups from starting cross-group transactions for {@code duration} more.
-     * Returns how many such transactions are still open.
+     * Renews the pause of cross-group transactions in each paused group, so that the pause ends
+     * {@code duration} from now. Returns how many cross-group transactions are still open.
      */
     private int renew(Duration duration) {
         Map<Integer, CompletableFuture<Transactions.Paused>> responses = new TreeMap<>();

@@ -175,7 +175,10 @@ public final class GlobalOptions {
                             + " date enough answers at once, and --consistency has no effect.")
     private Optional<Duration> maxStaleness;
 
-    /** Finds the output format without parsing, so that a usage error can be JSON too. */
+    /**
+     * Finds the output format by searching the raw arguments and the environment. This works even
+     * if the command line cannot be parsed, so a usage error can be printed as JSON.
+     */
     public static Format requestedFormat(String[] args, Map<String, String> environment) {
         String all = " " + String.join(" ", args) + " ";
         boolean isJson =
@@ -264,7 +267,8 @@ public final class GlobalOptions {
     public Map<String, String> environment() {
         Map<String, String> all = new TreeMap<>();
         all.put("KVCTL_ENDPOINTS", String.join(",", endpoints));
-        all.put("KVCTL_CONTEXT", ""); // The other variables hold the context's settings.
+        // Clear the kvctl context's name: its saved settings are already in the other variables.
+        all.put("KVCTL_CONTEXT", "");
         all.put("KVCTL_TIMEOUT", timeout.toMillis() + "ms");
         all.put("KVCTL_OUTPUT", format.name());
         all.put("KVCTL_KEYSPACE", keyspace);
@@ -305,9 +309,9 @@ public final class GlobalOptions {
     /**
      * The timeout, keyspace and consistency level of a command's requests.
      *
-     * @param used the shared options that this command supports. If the command does not support a
-     *     consistency option, such as {@code --revision}, that option is ignored. The user may have
-     *     set it in an environment variable, for other commands
+     * @param used the shared options that this command supports. An unsupported consistency option,
+     *     such as {@code --revision}, is ignored, because it may come from an environment variable
+     *     that the user set for other commands
      * @throws IllegalArgumentException if the options are invalid
      */
     RequestOptions requestOptions(Set<SharedOption> used) {

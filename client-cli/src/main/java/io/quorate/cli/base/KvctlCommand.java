@@ -86,7 +86,10 @@ public abstract class KvctlCommand implements Callable<Integer> {
         streams().error(spec.qualifiedName() + ": " + text);
     }
 
-    /** Prints a warning on standard error, as text or as JSON. Pass it without a full stop. */
+    /**
+     * Prints a warning on standard error, as plain text or as JSON. {@code text} must have no final
+     * period: this method adds one to plain text.
+     */
     public final void printWarning(String text) {
         if (wantsJson()) streams().error(Json.of(json -> json.field("warning", text)));
         else printNote(text + ".");

@@ -5,7 +5,7 @@ import picocli.CommandLine.TypeConversionException;
 
 import java.util.regex.Pattern;
 
-/** Reads the id of a lease as kvctl prints it, or as etcdctl does: 16 hexadecimal digits. */
+/** Parses a lease id in kvctl's format (decimal) or in etcdctl's format (16 hex digits). */
 public final class LeaseIdConverter implements ITypeConverter<Long> {
 
     /**

@@ -43,10 +43,16 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Adds the environment's password file to this login, which comes from kvctl's contexts file.
-     * Does so only if this login has a user but no password file or key file, and the environment
-     * names the same user or no user. In all other cases the environment's credentials are probably
-     * meant for another cluster, and are ignored.
+     * Completes a login from kvctl's contexts file with the password file that the environment
+     * names. Both of these must hold:
+     *
+     * <ul>
+     *   <li>This login has a user, but no password file or key file.
+     *   <li>The environment names the same user, or no user.
+     * </ul>
+     *
+     * <p>Otherwise the environment is ignored, because its credentials are probably meant for
+     * another cluster.
      *
      * @param variables the login from the environment variables
      */

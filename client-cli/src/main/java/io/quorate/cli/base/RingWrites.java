@@ -86,7 +86,10 @@ public final class RingWrites {
         return count.get();
     }
 
-    /** Whether any write may have taken effect, even if no key was written completely. */
+    /**
+     * Whether any write may have taken effect. This can be true while {@code count()} is 0, for
+     * example if only some of a key's values were stored.
+     */
     public boolean mayHaveWritten() {
         return mayHaveWritten;
     }
@@ -143,9 +146,9 @@ public final class RingWrites {
     }
 
     /**
-     * Makes a call. If the call fails with OVERLOADED while another of this writer's calls
-     * succeeds, retries it. The concurrent calls share the user's rate limit, so this call has
-     * probably just lost the race for that limit.
+     * Makes a call, and retries after OVERLOADED if another call of this writer has succeeded in
+     * the meantime. The writer's concurrent calls share the user's rate limit. So in that case the
+     * error probably just means that the other calls used up the limit first.
      */
     private <T> T call(Supplier<T> request) {
         while (true) {

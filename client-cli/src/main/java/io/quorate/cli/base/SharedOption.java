@@ -44,7 +44,7 @@ public enum SharedOption {
     REVISION,
     MAX_STALENESS;
 
-    /** The options that every request to a member uses, plus the given ones. */
+    /** The options that apply to every request, plus those in {@code more}. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
         var all = EnumSet.range(ENDPOINTS, OUTPUT);
         all.addAll(List.of(more));

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A command that calls the cluster. It opens a client, and runs with it. */
+/** A command that calls the cluster. This class opens a client and passes it to {@code run}. */
 public abstract class Subcommand extends KvctlCommand {
 
     /** How often {@link #pollUntil} checks its condition. */
@@ -91,7 +91,7 @@ public abstract class Subcommand extends KvctlCommand {
         }
     }
 
-    /** Refuses the value of an option unless it is from {@code min} to {@code max}. */
+    /** Throws a usage error if an option's value is below {@code min} or above {@code max}. */
     protected final void checkRange(String option, long value, long min, long max) {
         if (value >= min && value <= max) return;
         throw usageError(option + " must be " + min + " to " + max + ", not " + value);
@@ -115,7 +115,10 @@ public abstract class Subcommand extends KvctlCommand {
         }
     }
 
-    /** Prints an error that kvctl itself detected. In JSON, the outcome is NOT_DONE. */
+    /**
+     * Prints an error that kvctl itself detected. JSON output reports the command's outcome as
+     * {@code NOT_DONE} (no effect).
+     */
     public final void printError(String reason, String why) {
         printError(reason, Outcome.NOT_DONE, why);
     }
@@ -144,7 +147,10 @@ public abstract class Subcommand extends KvctlCommand {
         return command.qualifiedName().replaceFirst("^kvctl ", "");
     }
 
-    /** Whether a shared option is on the command line, before or after the command's name. */
+    /**
+     * Whether an option such as {@code --timeout} was given on the command line, either before or
+     * after the command's name.
+     */
     public final boolean isGiven(String option) {
         for (CommandSpec each = spec(); each != null; each = each.parent()) {
             if (each.commandLine().getParseResult().hasMatchedOption(option)) return true;

@@ -32,7 +32,10 @@ public final class UserCertificate {
         }
     }
 
-    /** Whether a certificate names a node. */
+    /**
+     * Whether a certificate belongs to a cluster node: it has a node's URI as a subject alternative
+     * name.
+     */
     public static boolean isOfNode(X509Certificate certificate) throws CertificateParsingException {
         Collection<List<?>> names = certificate.getSubjectAlternativeNames();
         return names != null

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The node or user that a certificate names. Parsing throws {@link IllegalArgumentException}. */
+/**
+ * The node or user that a certificate names. The {@code parse} methods throw {@link
+ * IllegalArgumentException} for invalid text.
+ */
 sealed interface Subject {
 
     /**
@@ -25,7 +28,7 @@ sealed interface Subject {
         private static final Pattern HOST_NAME =
                 Pattern.compile("(?=.{1,253}$)(\\*\\.)?[\\w-]{1,63}(\\.[\\w-]{1,63})*");
 
-        /** Reads {@code ID=HOST,HOST}. An IPv6 address may stand in brackets. */
+        /** Parses {@code ID=HOST,HOST}. An IPv6 address can be written with or without brackets. */
         static Node parse(String text) {
             String[] parts = text.split("=", 2);
             if (parts.length < 2) {

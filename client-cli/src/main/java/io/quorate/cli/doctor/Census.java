@@ -189,9 +189,9 @@ final class Census {
     }
 
     /**
-     * Whether member {@code id} is shut out because it has lost its data. True if some node reports
-     * that member as wiped, unless the member itself reports that the cluster accepts its current
-     * data directory.
+     * Whether the cluster refuses member {@code id} because that member has lost its data. True if
+     * any node reports the member as wiped. Such reports are ignored if the member itself says that
+     * the cluster has accepted its current data directory.
      */
     private boolean isRefused(String id) {
         boolean isEstablished =
@@ -223,8 +223,10 @@ final class Census {
 
     /**
      * Whether a {@code kvd --inspect} report shows damage so severe that the node can never serve
-     * again. A running member could repair a damaged store of group 1, which holds the cluster's
-     * metadata. So that damage counts only if no node has answered the doctor.
+     * again.
+     *
+     * <p>A damaged store of the metadata group (group 1) can be repaired by another running member.
+     * So a damaged store counts only if {@code kvctl doctor} has found no running node.
      */
     boolean isDamaged(DirectoryReport report) {
         if (report.getObstaclesCount() > 0)

@@ -84,8 +84,8 @@ final class ClusterView {
     }
 
     /**
-     * The {@code kvd --inspect} report that shows that a node is too damaged to start; empty if the
-     * node is in any other state.
+     * The {@code kvd --inspect} report of a damaged node. Empty unless the node is too damaged to
+     * start.
      */
     Optional<DirectoryReport> reportOn(Node node) {
         return facts.inspected().stream()
@@ -117,9 +117,13 @@ final class ClusterView {
     /**
      * Whether a node has answered the doctor and still takes part in replication.
      *
-     * <p>A node that was removed from the cluster can still take part: it can vote and transfer its
-     * data. That ends when the removed node is fenced (restricted to eventually consistent reads),
-     * or when it misses a disaster recovery or the promotion of a standby site.
+     * <p>A node that was removed from the cluster counts too, because it can still vote and
+     * transfer its data. A removed node does not count in two cases:
+     *
+     * <ul>
+     *   <li>It is fenced, which means that it serves only eventually consistent reads.
+     *   <li>It has missed a disaster recovery or the promotion of a standby site.
+     * </ul>
      */
     boolean takesPart(Node node) {
         return node.isUp()
@@ -128,9 +132,7 @@ final class ClusterView {
                         && Node.epochOf(node.facts()) == epoch);
     }
 
-    /**
-     * The ids of the removed members whose data is still needed by a keyspace that is unavailable.
-     */
+    /** The ids of the removed members that still hold data needed by an unavailable keyspace. */
     List<String> neededFormerMembers() {
         return Stream.concat(
                         groups(GroupState::lacksMajority).stream()
@@ -158,9 +160,9 @@ final class ClusterView {
     }
 
     /**
-     * Whether the node with the newest member list has any entry in the log of group 1, the
-     * consensus group that stores that list. Without an entry, the node knows only the cluster's
-     * initial members.
+     * Whether the metadata group (group 1) has any log entries on the node with the newest member
+     * list. Membership changes are stored in that log, so a node with an empty log knows only the
+     * cluster's initial members.
      */
     boolean hasLog() {
         return !groups.isEmpty() && census.reference().getGroups(0).getLastIndex() > 0;

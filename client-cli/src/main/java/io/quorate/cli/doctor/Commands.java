@@ -87,7 +87,8 @@ record Commands(ClusterView cluster) {
 
     /**
      * The {@code kvctl keyspace recover} command, with the given members as endpoints. The command
-     * gives up a keyspace's lost data, so that the keyspace can serve requests again.
+     * tells the cluster to stop waiting for a keyspace's lost data, so that the keyspace can serve
+     * requests again.
      */
     Action recover(String keyspace, List<Node> members) {
         return kvctl(members, List.of("keyspace", "recover", keyspace, "--accept-data-loss"));

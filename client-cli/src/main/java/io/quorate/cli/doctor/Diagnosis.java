@@ -94,9 +94,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * One repair step for each fault, without duplicates. Picks the first step that is not "start
-     * the stopped members", or that step if the fault has no other. Stopped members might fail to
-     * start, so the operator needs to see the alternative and what data it would lose.
+     * One repair step for each fault, without duplicates. Picks the fault's first step, but skips
+     * "start the stopped members" if the fault has another step. Those members might fail to start,
+     * so the operator needs to see the alternative and what data it would lose.
      */
     private List<Step> firstSteps() {
         return findings.stream()
@@ -195,8 +195,9 @@ record Diagnosis(ClusterView cluster, List<Finding> findings) {
     }
 
     /**
-     * If a member's release is too old to report what data the member holds, advises an upgrade in
-     * place of any steps that lose data.
+     * Replaces a finding's steps with the advice to upgrade, if those steps could lose data and
+     * some member runs an older release. That release does not report what data the member holds,
+     * so the doctor cannot tell which steps would lose the least.
      */
     private static Finding withoutGuesses(ClusterView cluster, Finding finding) {
         List<Node> older = cluster.in(Node.State.OLDER_RELEASE);

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes a diagnosis for people. */
+/** Formats the doctor's diagnosis as human-readable text. */
 final class DiagnosisText {
 
     private static final int COLUMNS = 100;
@@ -54,8 +54,8 @@ final class DiagnosisText {
     }
 
     /**
-     * Prints the findings. Findings with identical steps are grouped, and their steps are printed
-     * once, after the group.
+     * Prints the findings with their remedies ({@code steps}). Findings with identical remedies are
+     * printed together, followed by one copy of the remedies.
      */
     private void addFindings(List<Finding> findings) {
         Map<List<Step>, List<Finding>> bySteps = new LinkedHashMap<>();

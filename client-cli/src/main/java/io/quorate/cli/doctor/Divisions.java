@@ -90,11 +90,11 @@ record Divisions(ClusterView cluster, GroupState group) {
     }
 
     /**
-     * Whether a member's replica is behind, and can catch up from the leader's log. Once it has
-     * caught up, its state could turn out to match another replica's.
+     * Whether a member's replica is behind, and can catch up from the leader's log. The group's
+     * replicas have diverged, but a lagging replica may match another one once it has caught up.
      *
-     * <p>False for a replica so far behind that it needs a snapshot. While the replicas' states
-     * differ, no snapshot is sent until the operator has chosen which state to keep.
+     * <p>False for a replica that needs a snapshot to catch up. The leader sends no snapshots until
+     * the operator has chosen which of the diverged states to keep.
      */
     private boolean isCatchingUp(String id) {
         Optional<GroupReplicaFacts> leader = group.leader().map(group.replicas()::get);
@@ -166,9 +166,9 @@ record Divisions(ClusterView cluster, GroupState group) {
         var commands = new Commands(cluster);
         Node old = cluster.node(differing.getFirst()).orElseThrow();
         String site = cluster.siteOf(old);
-        // With an even number of voters, add a member to make the number odd. Replacing a member
-        // could leave the voters split evenly between two states, because a new member sometimes
-        // rebuilds its state from the log instead of copying the chosen state.
+        // If the number of voters is even, add a member instead of replacing one. A new member
+        // sometimes rebuilds its state from the log, and so may not get the chosen state. After a
+        // replacement, the voters could then be split evenly between two states.
         if (!group.isPlaced())
             return cluster.directory.getUsesPlacement() || group.voters().size() % 2 == 0
                     ? commands.addMembers(site, 1)

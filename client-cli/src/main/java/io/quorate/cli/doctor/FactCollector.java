@@ -39,7 +39,7 @@ import java.util.function.Consumer;
  */
 final class FactCollector {
 
-    /** The most nodes that are asked to forward the doctor's request to any one member. */
+    /** The doctor tries to reach each member through at most this many other nodes. */
     private static final int RELAYS_MAX = 3;
 
     /**
@@ -71,7 +71,10 @@ final class FactCollector {
     private final Map<String, Facts.Answer> answers = new TreeMap<>();
     private final Map<String, KvException> errors = new LinkedHashMap<>();
 
-    /** For each unanswered request that was sent through another node, the target member's id. */
+    /**
+     * The ids of the members that were asked through another node and have not answered yet. An id
+     * appears once for each such request.
+     */
     private final List<String> awaited = new ArrayList<>();
 
     private long deadlineNanos;
@@ -214,10 +217,10 @@ final class FactCollector {
     /**
      * Throws if the cluster rejects the user, so that a wrong login is not diagnosed as an outage.
      *
-     * <p>A "permission denied" error is always thrown. Any other rejection is thrown only if no
-     * member has accepted the user, because a node that missed a disaster recovery rejects even a
-     * valid auth token. This check ignores a member that has accepted the user, but whose new data
-     * directory the other members have not confirmed yet.
+     * <p>One "permission denied" error is enough to throw. Other rejections can be the node's
+     * fault: a node that missed a disaster recovery rejects even a valid auth token. So those
+     * rejections are thrown only if no confirmed member has answered. A member with a new data
+     * directory is confirmed once all other members have accepted that directory.
      */
     private void requireAccess() {
         boolean isAccepted =

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  *
  * @param time when the doctor began to ask
  * @param endpoints the addresses that the operator has given
- * @param answers at most one for each node of each cluster
+ * @param answers the nodes' responses, at most one per node. The nodes can belong to different
+ *     clusters, so a node is identified by its id together with its cluster id
  * @param failures the addresses at which no node has answered
  * @param gone the members that the operator has declared permanently lost with {@code --gone}
  * @param inspected the reports of {@code kvd --inspect}
@@ -80,7 +81,7 @@ record Facts(
 
     record Backups(String destination, StoredBackups stored) {}
 
-    /** A copy of these facts in which the members {@code more} are also declared gone. */
+    /** A copy of these facts, with {@code more} added to the members declared lost for good. */
     Facts withGone(Collection<String> more) {
         var all = new TreeSet<>(gone);
         all.addAll(more);

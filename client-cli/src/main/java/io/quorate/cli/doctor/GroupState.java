@@ -201,8 +201,8 @@ final class GroupState {
     }
 
     /**
-     * Whether the group can reach a write quorum only by counting a damaged replica, which the
-     * other replicas are going to repair.
+     * Whether the group has too few intact voters for a write quorum, but will have enough after an
+     * intact voter has repaired the corrupt replicas.
      */
     boolean needsRepairForMajority() {
         List<String> damaged = where(GroupReplicaFacts::getCorrupt);
@@ -282,9 +282,9 @@ final class GroupState {
     }
 
     /**
-     * Whether the replicas have diverged so far that no majority of them has the same data. The
-     * answer comes from the report of the member that has applied the most log entries. A lagging
-     * or removed replica might still report a divergence that has since been resolved.
+     * Whether the replicas have diverged so far that no majority of them has the same data. Trusts
+     * only the member that has applied the most log entries, because a lagging or removed replica
+     * might still report a divergence that has since been resolved.
      */
     boolean isDivided() {
         return where(replica -> !replica.getCorrupt()).stream()

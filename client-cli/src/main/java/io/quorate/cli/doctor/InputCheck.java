@@ -105,9 +105,9 @@ final class InputCheck {
             return Optional.of(
                     "%s is of cluster %016x, and this is cluster %016x"
                             .formatted(subject, report.getClusterId(), own));
-        // Skip the membership check below if neither the cluster nor the inspected node has any log
-        // entries. All disks may have been wiped. The cluster then knows only its initial members,
-        // so it would not recognize a member that was added later.
+        // Skip the membership check below if all logs are empty, both the cluster's and the
+        // inspected node's. In that case all disks may have been wiped. A wiped cluster knows only
+        // its initial members, so it would not recognize a member that was added later.
         if (!cluster.hasLog()
                 && report.getGroupsList().stream().allMatch(group -> group.getLastIndex() == 0))
             return Optional.empty();

@@ -158,10 +158,12 @@ final class LostData {
     }
 
     /**
-     * The keyspaces in which a cross-group transaction could be half applied, because the {@code
-     * lost} consensus groups have lost their part of it. Empty if no surviving group shared a
-     * transaction with a lost group. Otherwise, lists the keyspaces of those surviving groups and
-     * of all lost groups.
+     * The keyspaces that could contain a partly applied cross-group transaction, now that the
+     * {@code lost} consensus groups have lost their data.
+     *
+     * <p>Looks for "partners": surviving groups that shared a transaction with a lost group. If
+     * there are none, the result is empty. Otherwise it lists the keyspaces of the partners and of
+     * all lost groups.
      */
     static List<String> partners(ClusterView cluster, List<GroupState> lost) {
         List<GroupState> partners =
@@ -194,10 +196,16 @@ final class LostData {
     /**
      * The repair step that puts a leaderless (quorum) keyspace back into service after data loss.
      *
-     * <p>A node can be cut off from the cluster, for example by a disaster recovery, before it has
-     * handed its keys over to a new replica. The keyspace waits for those keys as long as that node
-     * runs. So the step stops the node before it recovers the keyspace. If possible, the step
-     * exports the node's keys first, and imports them at the end.
+     * <p>When a replica moves, the old node must hand its keys over to the new node. A disaster
+     * recovery, for example, can cut the old node off from the cluster before the handover. The
+     * keyspace then keeps waiting for the handover until the old node is stopped. So the step:
+     *
+     * <ol>
+     *   <li>exports the old node's keys, if possible;
+     *   <li>stops the old node;
+     *   <li>recovers the keyspace;
+     *   <li>imports the exported keys.
+     * </ol>
      */
     private static Step recover(ClusterView cluster, RingState ring) {
         var commands = new Commands(cluster);

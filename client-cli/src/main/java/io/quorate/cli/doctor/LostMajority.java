@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 final class LostMajority {
 
     /**
-     * The first cluster version in which disaster recovery keeps uncommitted log entries. In
-     * earlier versions, the disaster recovery of running members also requires automatic replica
-     * placement.
+     * The first cluster version in which disaster recovery keeps uncommitted log entries. From this
+     * version on, every cluster supports online recovery, in which the running members drop the
+     * lost members. Older clusters support it only if they use automatic replica placement.
      */
     static final int VERSION_WITH_SAFE_RECOVERY = 10;
 
@@ -80,11 +80,11 @@ final class LostMajority {
     }
 
     /**
-     * Advises the operator to export keys from a damaged member before restoring a backup. Empty if
-     * no running member can serve such an export.
+     * The advice to export keys from a damaged member before restoring a backup. Empty if no
+     * running member can serve the export.
      *
-     * <p>A member can serve the export if its replica of the metadata group (group 1) is corrupt
-     * but can be reopened. After a restart, that replica works until a read hits the damaged data.
+     * <p>The export needs a member whose corrupt replica of the metadata group (group 1) can still
+     * be opened. After a restart, that replica works until a read hits the damaged data.
      */
     private static Optional<String> exportBeforeRestore(ClusterView cluster) {
         List<String> holders = cluster.first().where(Survivors::servesAfterRestart);
@@ -98,9 +98,11 @@ final class LostMajority {
     }
 
     /**
-     * Whether a running member has hit damaged data even with scrubbing (the background scan for
-     * damage) turned off. Disaster recovery could then fail, because it relies on {@code
-     * --scrub-rate 0} to keep a damaged member running.
+     * Whether a running member has hit damaged data even with {@code --scrub-rate 0}, which turns
+     * off the background scan for damage.
+     *
+     * <p>Disaster recovery relies on that flag to keep a damaged member from hitting the damage
+     * again. If the flag has not helped, the recovery could fail.
      */
     private static boolean hasMetDamageAgain(ClusterView cluster) {
         return cluster.in(Node.State.UP).stream()
@@ -108,9 +110,9 @@ final class LostMajority {
     }
 
     /**
-     * Whether the operator has declared, with {@code --gone}, that every member with data is lost
-     * for good. The remaining members then have new, empty data directories, and could only start
-     * an empty cluster.
+     * Whether the remaining members all have new, empty data directories, and so could only start
+     * an empty cluster. True only after the operator has used {@code --gone} to declare that the
+     * members which had the data are lost.
      */
     private static boolean hasOnlyEmptyMembers(ClusterView cluster) {
         return !cluster.hasLog()
@@ -161,10 +163,12 @@ final class LostMajority {
     }
 
     /**
-     * Whether the plan {@code way} is better than restarting {@code node} as a one-member cluster
-     * with {@code kvd --sole-survivor}. That restart is less convenient, because the operator must
-     * run three commands on the node's machine. Always false if the plan drops the node from the
-     * cluster.
+     * Whether the recovery plan {@code way} is better than restarting {@code node} as a one-member
+     * cluster with {@code kvd --sole-survivor}.
+     *
+     * <p>A plan that drops the node from the cluster never counts as better. A plan that keeps the
+     * node is usually better, because the restart is more work: the operator must run three
+     * commands on the node's machine.
      *
      * @param way a plan to drop the lost members, or to promote a standby site
      */
@@ -222,10 +226,12 @@ final class LostMajority {
     }
 
     /**
-     * Whether {@code node} is the only running member and has a corrupt replica, while its replica
-     * of the metadata group (group 1) is intact. Disaster recovery could fail while such a node is
-     * running, even after a restart. So the doctor advises {@code kvd --sole-survivor} instead,
-     * which starts the node as a one-member cluster.
+     * Whether {@code node} is the only running member, and has a corrupt replica in some group,
+     * while its replica of the metadata group (group 1) is intact.
+     *
+     * <p>The usual disaster recovery needs the node to keep running. The corrupt replica could make
+     * that recovery fail, even if the node is restarted first. So the doctor instead advises {@code
+     * kvd --sole-survivor}, which starts the node as a one-member cluster.
      */
     private boolean isLastAndDamaged(Node node) {
         return cluster.in(Node.State.UP).equals(List.of(node))
@@ -264,11 +270,11 @@ final class LostMajority {
     /**
      * Whether the node can be restarted as a one-member cluster, with {@code kvd --sole-survivor}.
      *
-     * <p>That restart is restricted in a cluster where some keyspace is not stored on every member.
-     * There, kvd allows it only for a node that is too damaged for the usual disaster recovery,
-     * which needs a running node.
+     * <p>An extra rule applies if the cluster has a keyspace that is not replicated on every
+     * member. kvd then allows the restart only as a last resort: the node must be too damaged for
+     * online disaster recovery, which is done on running members.
      *
-     * @param isLastWay whether no disaster recovery with running members is possible
+     * @param isLastWay true if no online disaster recovery is possible
      */
     private boolean canBeSoleSurvivor(Node node, boolean isLastWay) {
         if (node.is(Node.State.DAMAGED))

@@ -27,7 +27,7 @@ record Node(Member listing, State state, String address, MemberFacts facts, Stri
         UP,
         /** The node answers, but runs an older release that reports only its status. */
         OLDER_RELEASE,
-        /** The node is known to be running, but kvctl cannot get its facts. */
+        /** The node is known to be running, but kvctl cannot get a report from it. */
         UNREACHABLE,
         /** The node does not answer, but may come back with its data. */
         SILENT,

@@ -25,8 +25,8 @@ final class PartialFacts {
     private PartialFacts() {}
 
     /**
-     * Builds facts from the status response of a member of an older release. They describe only its
-     * replica of the cluster's metadata group (group 1).
+     * Builds facts from the status response of a member that runs an older release. The facts
+     * describe only one of the member's replicas, that of the metadata group (group 1).
      */
     static MemberFacts ofStatus(StatusResponse status) {
         var facts = MemberFacts.newBuilder().setStatus(status);

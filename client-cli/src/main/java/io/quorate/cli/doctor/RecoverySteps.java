@@ -16,8 +16,8 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         Step step = way.kind() == Step.Kind.SOLE_SURVIVOR ? soleSurvivor() : online();
         step = step.losing(way.losses()).tearing(way.torn());
         // Disaster recovery can leave quorum (leaderless) keyspaces empty, so advise refilling them
-        // from a backup. After 'kvd --sole-survivor', refilling works only once the operator has
-        // run 'kvctl keyspace recover'. In that case, leave the advice to the doctor's next run.
+        // from a backup. After 'kvd --sole-survivor', the operator must run 'kvctl keyspace
+        // recover' before the refill. So in that case, leave the advice to a later doctor run.
         return way.kind() == Step.Kind.SOLE_SURVIVOR
                 ? step
                 : Restores.withRingsFromBackup(cluster, step);
@@ -59,8 +59,8 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
     }
 
     /**
-     * The actions that restart, with {@code flags}, each surviving member that has a replica
-     * matching {@code needsRestart}.
+     * The actions that restart surviving members with the given {@code flags}. A member is
+     * restarted if any of its replicas matches {@code needsRestart}.
      */
     private List<Action> restarts(Predicate<GroupReplicaFacts> needsRestart, String... flags) {
         List<Action> actions = new ArrayList<>();
@@ -101,9 +101,9 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
         if (way.needsForce()) words.add("--force");
         if (!way.torn().isEmpty()) words.add("--allow-torn");
         actions.add(commands.kvctl(coordinators(), words));
-        // Turn the scrub (the background scan for corruption) back on, by a second restart, at the
-        // members whose wrong rows pass their checksums. Only the scrub keeps a member from serving
-        // such rows.
+        // The restart above turned off the scrub (the background scan for corruption). Only the
+        // scrub detects rows that have wrong contents but valid checksums. So restart each member
+        // with such rows once more, with the scrub on, or the member would serve those rows.
         actions.addAll(restarts(RecoverySteps::hasWrongRows));
         if (!emptied.isEmpty()) actions.add(new Action.MustFinish());
         for (String keyspace : ClusterView.keyspaces(way.rescuedGroups().keySet()))
@@ -168,10 +168,11 @@ record RecoverySteps(ClusterView cluster, Commands commands, Survivors way) {
      * The ids of the nodes that the disaster recovery command declares lost. Normally these are the
      * nodes in {@code stopped}, which the operator is told to stop first.
      *
-     * <p>If {@code stopped} is empty, returns the former members that are still voters in a group
-     * without a majority. But after an earlier disaster recovery, returns no ids instead: the
-     * earlier command might have named the same former members, and the cluster would mistake the
-     * new command for a retry.
+     * <p>If {@code stopped} is empty, falls back to nodes that have already left the cluster, but
+     * are still voters in a group that has lost its majority.
+     *
+     * <p>There is no fallback if the cluster has been recovered before. The earlier recovery might
+     * have named the same nodes, and the cluster would then mistake the new command for a retry.
      */
     private List<String> lostNames(List<Node> stopped) {
         if (!stopped.isEmpty() || cluster.hasRecovered()) return Node.ids(stopped);

@@ -27,8 +27,8 @@ final class Replacements {
     private Replacements() {}
 
     static List<Finding> of(ClusterView cluster) {
-        // List first the lost members that were still joining the cluster. Such a member must be
-        // replaced before the others, because it blocks the membership change in progress.
+        // Sort the lost members so that those that were still joining the cluster come first. They
+        // must be replaced first, because they block the membership change in progress.
         List<Node> lost =
                 cluster
                         .where(node -> node.stays() && (node.isLost() || isStranded(cluster, node)))
@@ -73,10 +73,10 @@ final class Replacements {
     }
 
     /**
-     * Advises moving the file {@code peers} out of a node's data directory, if that file is all
-     * that keeps the node from starting. The file stores the ids of the other members' disks.
-     * Losing it does little harm, because the replicated log has the same ids, except for any that
-     * have not reached the log yet.
+     * If the file {@code peers} is the only reason that a node cannot start, advises moving the
+     * file out of the data directory. The file stores the disk ids of the other members. Removing
+     * it is low-risk, because the replicated log stores these ids too. The node forgets only the
+     * ids that have not reached the log yet.
      */
     private static Optional<Step> withoutPeersFile(ClusterView cluster, Node node) {
         return cluster.reportOn(node)
@@ -126,10 +126,10 @@ final class Replacements {
         }
         var commands = new Commands(cluster);
         List<Action> actions = new ArrayList<>(Commands.stop(List.of(old)));
-        // Remove the lost member instead of replacing it if a consensus group that runs on all
-        // members has no intact replica left. 'keyspace recover' must discard that group later, and
-        // does so only if all its replicas are damaged. A replacement member would add an empty,
-        // undamaged replica, and so block that command.
+        // A consensus group that runs on all members may have no intact replica left. In that case,
+        // remove the lost member instead of replacing it. The operator must later discard the group
+        // with 'keyspace recover', which works only if all the group's replicas are damaged. A new
+        // member would add an empty, undamaged replica, and so block that command.
         boolean removes = lostGroups.stream().anyMatch(group -> !group.isPlaced());
         String id = commands.newName(old.id());
         String address = old.listing().getPeerAddress();

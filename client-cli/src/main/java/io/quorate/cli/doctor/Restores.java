@@ -36,10 +36,12 @@ final class Restores {
         if (!cluster.hasLog()) return stored.newest();
         List<Long> histories = cluster.census.reference().getHistoriesList();
         long own = cluster.status.getHeader().getClusterId();
-        // Backups are normally matched by timeline id (a "history"), but the reports of 'kvd
-        // --inspect' lack these ids. Without them, accept the newest backup if it has this
-        // cluster's id. A wiped and recreated cluster keeps its id, though, so add one more check:
-        // a backup with timeline ids cannot belong to a cluster whose version predates them.
+        // Backups are normally matched to the cluster by timeline id (a "history"). But the doctor
+        // does not know the cluster's timeline ids if it works from 'kvd --inspect' reports. It
+        // then falls back on the cluster id, and accepts the newest backup if that id matches.
+        // A matching cluster id is weak evidence, because a wiped and recreated cluster keeps its
+        // id. So one more check applies: a backup with timeline ids cannot come from a cluster
+        // whose version is too old to have timeline ids.
         boolean mayHaveHistory =
                 cluster.status.getClusterVersion() >= LostMajority.VERSION_WITH_SAFE_RECOVERY;
         if (histories.isEmpty())
@@ -148,8 +150,8 @@ final class Restores {
                                                 + "', and choose with --name.");
         List<Loss> losses = new ArrayList<>();
         cluster.groups.forEach(group -> losses.addAll(lossesOf(group, backup)));
-        // The doctor's list of keyspaces may be incomplete if the metadata group (group 1) has an
-        // empty log or no leader. In both cases, report a loss for every keyspace.
+        // The doctor may not know all keyspaces if the metadata group (group 1) has an empty log or
+        // no leader. In both cases, warn that the restore can lose data in any keyspace ("*").
         if (!cluster.hasLog()) losses.replaceAll(Restores::ofEveryKeyspace);
         else if (cluster.first().leader().isEmpty()) losses.add(Loss.IN_EVERY_KEYSPACE);
         cluster.rings.forEach(ring ->
@@ -261,8 +263,8 @@ final class Restores {
     }
 
     /**
-     * Widens a loss to all keyspaces. Used when the nodes' logs are empty, so that nobody knows
-     * which keyspaces existed.
+     * A copy of {@code loss} whose keyspace name is the wildcard "*" (all keyspaces). Used when the
+     * nodes' logs are empty, because the doctor then cannot tell which keyspaces existed.
      */
     private static Loss ofEveryKeyspace(Loss loss) {
         return new Loss(Loss.EVERY_KEYSPACE, loss.extent(), loss.changes(), false);

@@ -81,9 +81,14 @@ record RingState(ClusterView cluster, LocationFacts location) {
     }
 
     /**
-     * Whether the keyspace must wait for an unavailable replica that has yet to hand over its keys
-     * and leave the replica set. The keyspace waits if every available replica has lost or not yet
-     * received some writes, because the leaving replica might hold the only complete copy.
+     * Whether the keyspace must wait for an unavailable replica, which might hold the only complete
+     * copy of the data. True if both of these hold:
+     *
+     * <ul>
+     *   <li>A replica that is leaving the replica set is unavailable, so it cannot hand over its
+     *       keys.
+     *   <li>Every available replica is missing some writes.
+     * </ul>
      */
     boolean waitsForLeavers() {
         return complete().isEmpty()
@@ -121,7 +126,8 @@ record RingState(ClusterView cluster, LocationFacts location) {
                             || replica.getLeaving()
                             || node.is(Node.State.OLDER_RELEASE);
             if (isComplete) complete++;
-            // Assume that a damaged node has keys, because 'kvd --inspect' does not count them.
+            // If a node's data directory is too damaged to start from, assume that it has keys. The
+            // facts about that node come from 'kvd --inspect', which does not count keys.
             hasKeys |= isComplete || replica.getKeys() > 0 || node.is(Node.State.DAMAGED);
         }
         if (!hasKeys) return Optional.of(loss(Loss.Extent.ALL));

@@ -29,9 +29,9 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
                 .filter(answer -> answer.address().isPresent())
                 .map(Facts.Answer::id)
                 .forEach(absent::remove);
-        // Ignore each unresponsive endpoint that is a known member's advertised address. This works
-        // only if the operator gave at least one advertised address in --endpoints. Otherwise the
-        // endpoints might be aliases, which cannot be matched to members.
+        // Drop the endpoints that match a known node's address, because those are not unknown
+        // members. Skip this matching if --endpoints contains none of the members' advertised
+        // addresses. In that case the operator might be using aliases, which cannot be matched.
         if (!cluster.where(node -> facts.endpoints().contains(node.listing().getClientAddress()))
                 .isEmpty()) {
             for (Node node : cluster.where(eachNode -> !eachNode.address().isEmpty())) {
@@ -46,9 +46,9 @@ record SilentEndpoints(List<String> addresses, List<String> candidates) {
      * Adds a precaution to the doctor's advice, because an unresponsive endpoint could be an
      * unknown member with newer data.
      *
-     * <p>If there are more unresponsive endpoints than known absent nodes, the advice gets a new
-     * first step: start all nodes. Otherwise the doctor assumes that the endpoints belong to the
-     * absent nodes. Each step that loses data then warns of this assumption.
+     * <p>If the endpoints outnumber the known nodes that are absent, the advice gets a new first
+     * step: start all nodes. Otherwise the doctor assumes that each endpoint is one of the absent
+     * nodes, and adds a warning about this assumption to every step that loses data.
      */
     List<Step> guard(List<Step> steps) {
         if (addresses.isEmpty()) return steps;

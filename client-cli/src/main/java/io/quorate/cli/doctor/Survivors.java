@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * One candidate set of members with which to continue a cluster that has lost its majority, and an
- * estimate of the data that this choice loses.
+ * One candidate for disaster recovery after a cluster has lost its majority: the members that would
+ * stay in the cluster, and an estimate of the data that would be lost.
  */
 final class Survivors {
 
@@ -49,8 +49,10 @@ final class Survivors {
     private boolean awaitsStandby;
 
     /**
-     * How many replicas on non-surviving nodes have log entries that all survivors lack. This is
-     * counted separately from lost revisions, because not every log entry creates a revision.
+     * The number of replicas that disaster recovery would discard although their log is ahead of
+     * every survivor's log. This count breaks ties between candidates that lose equally many
+     * revisions. Such candidates can still differ in the log entries that they lose, because not
+     * every entry creates a revision.
      */
     private int staleLogs;
 
@@ -233,8 +235,8 @@ final class Survivors {
     }
 
     /**
-     * Whether a replica keeps up with the leader of a working group, and so will have all writes
-     * shortly after the clients stop.
+     * Whether the group has a leader and a majority, and this replica keeps up with that leader.
+     * The replica will then have all writes shortly after the clients stop writing.
      */
     private static boolean follows(GroupState group, GroupReplicaFacts replica) {
         return !group.lacksMajority()

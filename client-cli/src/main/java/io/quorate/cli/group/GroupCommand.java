@@ -69,8 +69,8 @@ public final class GroupCommand extends CommandGroup {
         }
 
         /**
-         * The numbers of the groups that the GROUP argument names. There are several only if the
-         * argument is the name of a partitioned keyspace.
+         * Resolves the GROUP argument to group numbers. The name of a partitioned keyspace resolves
+         * to one group per partition. Any other argument resolves to a single group.
          */
         final List<Integer> numbers(KvClient client) {
             if (name.matches("[0-9]{1,9}")) return List.of(Integer.parseInt(name));

@@ -191,8 +191,8 @@ final class KeyspaceRestoreCommand extends Subcommand {
         Optional<String> home =
                 tenant.homeOfOwner(client).filter(currentHome -> !currentHome.equals(name));
         // A user can own only one keyspace, called the user's "home". So refuse the restore if the
-        // --owner user already owns another keyspace, unless the backup was taken from that
-        // keyspace.
+        // --owner user already owns another keyspace. As an exception, the ownership may move from
+        // the keyspace that was backed up to its restored copy.
         if (home.isPresent() && !home.get().equals(checked.summary().keyspace().getName()))
             return refuseUnchanged("INVALID", tenant.whyOwnerStays(home.get(), name));
         KeyspaceLimits limits = checked.limits(options.limits());
@@ -261,7 +261,7 @@ final class KeyspaceRestoreCommand extends Subcommand {
         }
     }
 
-    /** Whether user authentication is enabled. Assumes that it is if the request fails. */
+    /** Whether user authentication is enabled. Returns true if the status request fails. */
     private static boolean hasUsers(KvClient client) {
         try {
             return client.auth().status().enabled();

@@ -8,8 +8,8 @@ import picocli.CommandLine.Option;
 import java.util.Optional;
 
 /**
- * The options that 'keyspace create' and 'keyspace restore' share, and the calls that set the
- * keyspace's owner.
+ * The options that {@code keyspace create} and {@code keyspace restore} have in common. This class
+ * also looks up and sets the owner that {@code --owner} names.
  */
 final class TenantOptions {
 
@@ -71,8 +71,8 @@ final class TenantOptions {
     }
 
     /**
-     * The end of the message to print if {@link #setOwner} has failed. It names the command that
-     * sets the owner.
+     * The advice to print after {@link #setOwner} has failed, as the second half of a sentence:
+     * "may lack its owner: run ...".
      */
     String ownerAdvice(String keyspace) {
         return "may lack its owner: run 'kvctl user set-home "

@@ -142,8 +142,9 @@ public final class GetCommand extends ReadCommand {
     }
 
     /**
-     * The key's partition; 0 if the keyspace is not partitioned or only one key is read. Keys in
-     * the same partition can be read at the same revision.
+     * The key's partition, or 0 if the keyspace is not partitioned. A {@code get} of several keys
+     * reads all keys of one partition at the same revision. A {@code get} of a single key needs no
+     * such grouping, so this method then returns 0 without a lookup.
      */
     private int partitionOf(Bytes key) {
         return isSeveral() ? partitions().map(partitioning -> partitioning.of(key)).orElse(0) : 0;
@@ -153,7 +154,10 @@ public final class GetCommand extends ReadCommand {
         return keys.size() > 1;
     }
 
-    /** Reads a key at the revision of an earlier read. At revision 0 no key exists. */
+    /**
+     * Reads a key at the revision of an earlier read. If that revision is 0, nothing had been
+     * written yet, so this returns "not found" without asking the cluster.
+     */
     private GetResult asOf(Header earlier, Bytes key) {
         if (earlier.revision() == 0) return new GetResult(earlier, Optional.empty());
         var then = client().options().withConsistency(Consistency.atRevision(earlier.revision()));

@@ -144,7 +144,8 @@ public final class IncrCommand extends WriteCommand {
         try {
             return client().leases().timeToLive(lease).left();
         } catch (OutcomeUnknownException lost) {
-            return Duration.ZERO; // Nothing was written yet, so the next attempt asks again.
+            // A zero TTL makes the caller skip its write and retry, which asks for the TTL again.
+            return Duration.ZERO;
         } catch (KvException why) {
             if (why.reason() != Reason.LEASE_NOT_FOUND) throw why;
             return Duration.ZERO;

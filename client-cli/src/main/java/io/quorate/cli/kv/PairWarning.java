@@ -2,7 +2,10 @@ package io.quorate.cli.kv;
 
 import java.util.regex.Pattern;
 
-/** A sign that a {@link PairFile} line comes from a spreadsheet, and would be stored wrongly. */
+/**
+ * A warning about a {@link PairFile} line that looks like spreadsheet output, and so would probably
+ * not be stored as the user intends.
+ */
 enum PairWarning {
     EXTRA_COLUMN("[^\t]*\t[^\t]*\t", "a second tab, and all after it, is stored in the value"),
     QUOTES("\"[^\t]*\"\t|[^\t]*\t\".*\"$", "the quotes are stored too"),

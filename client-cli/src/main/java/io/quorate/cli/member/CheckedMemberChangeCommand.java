@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A change of members or voters, which the leader checks for its effect on every keyspace. */
+/**
+ * A command that changes the members or voters. The leader first checks how the change would affect
+ * each keyspace.
+ */
 abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
 
     /**

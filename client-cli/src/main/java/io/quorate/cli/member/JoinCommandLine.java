@@ -27,9 +27,9 @@ final class JoinCommandLine {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * The site (data center) name of a node started without {@code --site}. A cluster that reports
-     * only this site is treated as having no sites. A cluster without sites reports this name after
-     * disaster recovery with {@code kvd --sole-survivor}.
+     * The site (data center) of a node started without {@code --site}. If this is a cluster's only
+     * site, the cluster is treated as using no sites. A cluster without sites can report this name
+     * after a recovery with {@code kvd --sole-survivor}.
      */
     private static final String DEFAULT_SITE = "default";
 
@@ -56,9 +56,9 @@ final class JoinCommandLine {
     /**
      * The {@code --site} (data center) flag for a new node; empty if the cluster uses no sites.
      *
-     * <p>Without the flag, the new node would form a site of its own. A cluster run with {@code
-     * --standby-timeout} needs answers from a majority of every site, so the failure of that one
-     * node would then stop the cluster.
+     * <p>Without the flag, the new node would be the only member of a separate site. That is
+     * dangerous with {@code --standby-timeout}, which makes the cluster wait for a majority in
+     * every site: if the new node failed, the whole cluster would stop.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";
@@ -67,9 +67,8 @@ final class JoinCommandLine {
     }
 
     /**
-     * Chooses a new node's client port: its peer port plus the offset between those two ports on an
-     * existing member. If a member on the same host already uses that port, takes the next free
-     * port.
+     * Chooses a new node's client port, at the same offset from its peer port as on an existing
+     * member. If a member on the same host already uses that client port, takes the next free port.
      */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =

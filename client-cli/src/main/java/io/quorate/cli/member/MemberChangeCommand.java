@@ -96,11 +96,11 @@ abstract class MemberChangeCommand extends Subcommand {
 
     /**
      * Instructions for starting the new nodes, with one kvd command line for each node. Returns an
-     * empty string if the cluster's status cannot be read, for example after Ctrl-C, so that
-     * missing instructions do not fail the membership change.
+     * empty string if the cluster's status cannot be read, for example after Ctrl-C. The membership
+     * change must not fail just because these instructions are missing.
      *
-     * @param site picks the new nodes' site from among the cluster's primary and standby sites, if
-     *     the cluster has any
+     * @param site picks, from the cluster's sites (data centers), the site that the new nodes join.
+     *     Ignored if the cluster does not use sites
      */
     final String joinCommands(
             KvClient client, Map<String, String> addresses, Predicate<Standby.Site> site) {

@@ -127,7 +127,7 @@ final class Export implements AutoCloseable {
         return progress.get();
     }
 
-    /** How many keys this run has written whose remaining time to live is unknown. */
+    /** How many keys this run has exported without knowing their remaining time to live. */
     long keysWithUnknownTtl() {
         return keysWithUnknownTtl;
     }
@@ -143,11 +143,14 @@ final class Export implements AutoCloseable {
         ExportHeader begun = done.head();
         if (!head.hasSameSource(begun) || (isRevisionGiven && begun.revision() != head.revision()))
             return false;
-        // An export of a quorum keyspace or of several partitions has no single revision at which
-        // to check the file's last key. So only hasSameSource above can detect that the data was
-        // replaced since the export began, by a wipe, restore, standby promotion or disaster
-        // recovery. Files from older releases lack the header field for that check. Resume such a
-        // file only if the cluster has never had a restore, promotion or recovery (epoch 0).
+        // Do not resume if the cluster's data was replaced since the export began: by a wipe,
+        // restore, standby promotion or disaster recovery. hasSameSource detects a replacement from
+        // the 'history' field in the file's header. Files from older releases lack that field, so
+        // there are two more checks:
+        // - An export without a single revision (a quorum keyspace, or several partitions) needs
+        //   either the field or a cluster at epoch 0. Epoch 0 means that the cluster has never had
+        //   a restore, promotion or recovery.
+        // - An export at a single revision compares the file's last key with the cluster's copy.
         if (!hasRevision()) return begun.history().isPresent() || history.epoch() == 0;
         return done.keys() == 0 || hasLastKeyOf(done);
     }

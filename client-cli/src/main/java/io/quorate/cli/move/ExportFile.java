@@ -28,7 +28,7 @@ final class ExportFile implements Closeable {
     private final Path part;
     private final FileChannel channel;
 
-    /** Opens FILE.part, or creates it so that only its owner can read it. */
+    /** Opens FILE.part, creating it if it is missing. Only its owner can read a new file. */
     ExportFile(Path file) throws IOException {
         this.file = file;
         this.part = partOf(file);

@@ -35,9 +35,9 @@ final class Import {
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Caps the safety margin that {@link #skipRevisions} adds after an import from etcd. That
-     * method advances this cluster to twice etcd's revision, or to this cap if that is lower. It
-     * always advances the cluster to at least etcd's revision plus one.
+     * After an import from etcd, {@link #skipRevisions} advances this cluster to twice etcd's
+     * revision, but not beyond this limit. If etcd's revision has already reached the limit, the
+     * cluster advances to etcd's revision plus one.
      */
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
@@ -132,8 +132,8 @@ final class Import {
 
     /**
      * Rereads the source up to the checkpoint, so that a resumed import learns which keys it has
-     * already written. This matters in a keyspace whose values are sets. If such a key occurs again
-     * later in the source, the import must add to the key's set, not replace it.
+     * already written. This is needed in a keyspace whose values are sets. If a key that is already
+     * written occurs again in the source, the import must add to the key's set, not replace it.
      */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());
@@ -198,9 +198,9 @@ final class Import {
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Skip to twice the dump's revision, as a safety margin. etcd's clients might have seen
-            // later revisions, because writes to keys outside the dump could have continued after
-            // the dump was taken.
+            // Advance to twice the dump's revision, as a safety margin. etcd's clients might have
+            // seen later revisions than the dump's, because etcd may still have accepted writes to
+            // other keys after the dump was taken.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

@@ -58,7 +58,7 @@ import java.util.Optional;
         })
 public final class ImportCommand extends MoveCommand {
 
-    /** How many bytes of a refused key to print. The key may have megabytes. */
+    /** How many bytes of a rejected key to print. The key can be megabytes long. */
     private static final int KEY_BYTES_SHOWN = 256;
 
     @Parameters(

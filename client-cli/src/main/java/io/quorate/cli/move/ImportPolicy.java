@@ -40,8 +40,8 @@ record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
     }
 
     /**
-     * Whether an entry is imported, or why not. If the entry has several concurrent values and any
-     * of them is refused, the whole entry is refused.
+     * Decides whether to import an entry. The result is {@code STORED}, or the reason to leave the
+     * entry out. An entry with several concurrent values is refused if any one value is refused.
      */
     KeyOutcome of(Entry entry) {
         if (entry.siblings().isEmpty()) return ofValue(entry);

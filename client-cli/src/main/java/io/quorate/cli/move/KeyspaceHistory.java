@@ -31,8 +31,8 @@ import java.util.Optional;
 record KeyspaceHistory(long epoch, long group, String id) {
 
     /**
-     * The timeout for fetching the id of the cluster's timeline from the metadata group (group 1).
-     * The timeout is short because an export must work even while that group is down.
+     * The timeout for asking the metadata group (group 1) for this record's {@code id}. The timeout
+     * is short because an export must work even while that group is down.
      */
     private static final Duration ID_TIMEOUT = Duration.ofSeconds(2);
 
@@ -46,8 +46,8 @@ record KeyspaceHistory(long epoch, long group, String id) {
     }
 
     /**
-     * Identifies the keyspace's current timeline. Takes the epoch and the group number from the
-     * response header of a read, so this works even without a leader.
+     * Identifies the keyspace's current timeline from the response header of a read. Unlike the
+     * overload above, this works without a leader, because any replica can answer a stale read.
      */
     static KeyspaceHistory of(KvClient client, Header read) {
         return new KeyspaceHistory(read.epoch(), read.group(), idOf(client));
@@ -55,7 +55,7 @@ record KeyspaceHistory(long epoch, long group, String id) {
 
     /**
      * The id of the cluster's current timeline. Empty if the request fails, or if the timeline has
-     * no id, as in clusters below cluster version 10.
+     * no id. Timelines have ids only from cluster version 10 on.
      */
     private static String idOf(KvClient client) {
         try {

@@ -88,7 +88,13 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         return wasInterrupted() ? Interruption.EXIT_CODE : cause.exitCode();
     }
 
-    /** A failure's name for scripts, its message, and the exit code to use if no key changed. */
+    /**
+     * The cause of a failure.
+     *
+     * @param reason the error's name, for scripts
+     * @param words the error's message
+     * @param exitCode the exit code to use if the command changed no key
+     */
     private record Cause(String reason, String words, int exitCode) {
 
         static Cause of(Exception failure) {
@@ -102,9 +108,9 @@ abstract class MoveCommand extends KeyspaceScopedCommand {
         }
 
         private static Cause of(KvException why) {
-            // Even a read can fail with an unknown outcome, because reading a lease's TTL goes
-            // through the consensus log. Exit with UNREACHABLE then. OUTCOME_UNKNOWN would say that
-            // keys may have changed, but failed() uses this exit code only if none did.
+            // Report an unknown outcome as UNREACHABLE, not as OUTCOME_UNKNOWN, because failed()
+            // uses this exit code only if the command changed no key. Even a read can have an
+            // unknown outcome: reading a lease's TTL goes through the consensus log.
             boolean isNotDone = why.outcome() == Outcome.NOT_DONE;
             int code = isNotDone ? ErrorMessages.exitCode(why) : ExitCode.UNREACHABLE;
             return new Cause(

@@ -56,9 +56,9 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, Bytes lastValu
     }
 
     /**
-     * Extends the valid part of an interrupted export by the next line of the file. In a quorum
-     * keyspace, a key can have several concurrent values, which take one line each. The valid part
-     * includes such a key only after its last line has been read.
+     * Parses the file's next line, and returns {@code before} with that line added. In a quorum
+     * keyspace, a key can have several concurrent values, one per line. The result includes such a
+     * key only once the key's last line has been read.
      */
     private static PartialExport extended(
             Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {

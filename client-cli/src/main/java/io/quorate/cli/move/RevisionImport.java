@@ -302,9 +302,10 @@ final class RevisionImport {
         etcd.checkLeases();
         long oldest = etcd.oldestRevision();
         long newest = etcd.revision();
-        // Even a new, empty keyspace can report a higher revision than etcd's. Treat such a
-        // revision as 0, so that it does not prevent the import. This is safe: if the keyspace has
-        // earlier writes in its MVCC history, the cluster itself refuses the import.
+        // A keyspace revision above etcd's does not prove that the keyspace has been written to. A
+        // new keyspace can start at a high revision, for example if it reuses the name of a deleted
+        // keyspace. So treat a revision above etcd's as 0, and try the import. If the keyspace does
+        // have writes in its MVCC history, the cluster will refuse the import.
         long own = state.header().revision() > newest ? 0 : state.header().revision();
         long reached = state.loading().map(KeyspaceState.Progress::revision).orElse(own);
         if (reached > newest)

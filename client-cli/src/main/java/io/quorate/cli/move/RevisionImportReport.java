@@ -23,9 +23,10 @@ final class RevisionImportReport implements RevisionImport.Listener {
         record Follow() implements Goal {}
 
         /**
-         * Finish the import, and open the keyspace to clients.
+         * Finish the import, and open the keyspace to clients. The applications must have stopped
+         * writing to etcd.
          *
-         * @param quiet how long etcd must receive no put before its writers are considered stopped
+         * @param quiet how long etcd must go without a put, to show that the writes have stopped
          */
         record Finish(Duration quiet) implements Goal {}
     }

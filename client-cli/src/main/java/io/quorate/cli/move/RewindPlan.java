@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 final class RewindPlan implements Closeable {
 
     /**
-     * A put, or a delete if {@code value} is empty. The write is made only if the key's
+     * A put, or a delete if there is no {@code value}. The write is made only if the key's
      * modification revision still equals {@code modRevision}; 0 means that the key must be absent.
      */
     record Write(Bytes key, Optional<Bytes> value, long modRevision) {

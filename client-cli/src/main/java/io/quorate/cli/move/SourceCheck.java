@@ -28,10 +28,10 @@ final class SourceCheck {
     }
 
     /**
-     * How many of the keyspace's oldest keys are sampled, and also how many of its newest, by
-     * modification revision. An old key has long been unchanged, so etcd probably still has the
-     * imported version even after a compaction. A new key tells the source cluster apart from an
-     * earlier clone, which lacks that key's latest version.
+     * The sample has this many of the keyspace's oldest keys, and this many of its newest, by
+     * modification revision. Old keys rarely change, so etcd probably still has their imported
+     * versions, even after a compaction. New keys distinguish the source cluster from a clone that
+     * was made earlier, because the clone lacks their latest versions.
      */
     private static final int SAMPLES = 16;
 

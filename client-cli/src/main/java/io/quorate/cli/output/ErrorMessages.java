@@ -64,7 +64,10 @@ public final class ErrorMessages {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }
 
-    /** The JSON error for a failure that kvctl has found itself, with the outcome NOT_DONE. */
+    /**
+     * The JSON error for a failure that does not come from the server, such as a usage error. The
+     * outcome is always NOT_DONE.
+     */
     public static String json(String verb, String reason, String facts) {
         return json(verb, reason, Outcome.NOT_DONE, facts, LeaderHint.NONE);
     }

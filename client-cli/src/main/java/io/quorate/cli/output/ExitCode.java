@@ -29,7 +29,9 @@ public final class ExitCode {
     /** A checker reached its limit and could not decide whether the cluster broke a guarantee. */
     public static final int UNDECIDED = 8;
 
-    /** The lock or the leadership was lost while it was held. */
+    /**
+     * kvctl held a lock, or was the leader of an election, and then lost the lock or leadership.
+     */
     public static final int LOST = 9;
 
     /** The key has several values (siblings) from concurrent writes. */

@@ -48,7 +48,7 @@ public final class Json {
         }
     }
 
-    /** The text of an object with the fields that {@code fields} writes. */
+    /** Builds one JSON object, and returns its text. {@code fields} writes the object's fields. */
     public static String of(Consumer<Json> fields) {
         Json json = new Json().object();
         fields.accept(json);
@@ -178,7 +178,10 @@ public final class Json {
         }
     }
 
-    /** The JSON text. Escapes lone surrogates (Jackson does not), as they have no UTF-8 form. */
+    /**
+     * The JSON text. Escapes unpaired UTF-16 surrogates, because UTF-8 cannot encode them. Jackson
+     * leaves them unescaped.
+     */
     @Override
     public String toString() {
         write(generator::flush);

@@ -142,7 +142,7 @@ public record Streams(
      * The standard input of a command that runs in kvctl's shell: every read fails. If the command
      * could read the real standard input, it would consume the shell's next commands.
      */
-    @SuppressWarnings("InputStreamSlowMultibyteRead") // the first byte fails
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // every read throws at its first byte
     public static final class NoInput extends InputStream {
 
         @Override

@@ -109,9 +109,10 @@ public final class ShellCommand extends KvctlCommand {
     }
 
     /**
-     * Reports that a script was interrupted, and returns the exit code for kvctl. Exit code 130
-     * (Ctrl-C) promises that nothing was changed, so this method returns 130 only if no line of the
-     * script had finished.
+     * Reports that a script was interrupted, and returns the exit code for kvctl.
+     *
+     * <p>Exit code 130 (Ctrl-C) promises that nothing was changed. So once any line of the script
+     * has finished, this method returns another code.
      *
      * @param lines how many lines of the script were begun
      * @param code the exit code of the last line that was begun

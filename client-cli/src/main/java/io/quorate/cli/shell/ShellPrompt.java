@@ -39,7 +39,7 @@ final class ShellPrompt implements Shell.Lines {
         no_values,
         none;
 
-        /** The name as the option {@code --history} spells it. */
+        /** The spelling on the command line, as in {@code --history no-values}. */
         @Override
         public String toString() {
             return name().replace('_', '-');

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl shell}: runs many commands over the same connections. This package must not know
- * {@code Kvctl}, which passes in a {@code ShellCommand.Runner}.
+ * {@code kvctl shell}: runs many commands over the same connections. This package must not depend
+ * on {@code Kvctl}, which passes in a {@code ShellCommand.Runner}.
  *
  * <p>Start reading at {@code Shell}.
  */

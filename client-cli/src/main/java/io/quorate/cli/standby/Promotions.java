@@ -57,13 +57,13 @@ final class Promotions {
     }
 
     /**
-     * Runs {@code call} against a member, to test whether the member still accepts the client's
-     * auth token. Returns false if the member answers {@code NOT_CONFIRMED}, which means here that
-     * it cannot verify the token. Rethrows any other error.
+     * Tests whether a member still accepts the client's auth token, by running {@code call} against
+     * the member. Returns false on {@code NOT_CONFIRMED}, which here means that the member cannot
+     * verify the token. Rethrows any other error.
      *
-     * <p>kvctl makes this test before it retries a failed disaster recovery, because members
-     * restart during an attempt. A member's restart invalidates the tokens that the member issued
-     * while the cluster had no leader.
+     * <p>kvctl runs this test before it retries a failed disaster recovery, because the failed
+     * attempt may have restarted the member. A restart invalidates the tokens that the member
+     * issued while the cluster had no leader.
      */
     static boolean acceptsToken(Runnable call) {
         try {
@@ -103,7 +103,7 @@ final class Promotions {
                 "standby members that do not answer, and may have more", report.silentMembers());
     }
 
-    /** Whether two promotion reports keep the same voters and describe the same data loss. */
+    /** Whether two reports of a promotion list the same voters and the same data loss. */
     static boolean loseTheSame(Standby.PromotionReport one, Standby.PromotionReport other) {
         return one.promotion().voters().equals(other.promotion().voters())
                 && one.promotion().tornKeyspaces().equals(other.promotion().tornKeyspaces())

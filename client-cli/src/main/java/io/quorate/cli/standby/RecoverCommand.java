@@ -59,9 +59,9 @@ public final class RecoverCommand extends Subcommand {
         Standby.Member coordinator = coordinator(client);
         Duration timeout = Promotions.TIMEOUT.plus(globals().timeout());
         Standby standby = client.with(client.options().withTimeout(timeout)).standby();
-        // Begin with a dry run. It changes nothing, so its failure is reported like any other
-        // error. If the real run below fails, the user needs a special warning, because the members
-        // might already have stopped accepting log entries.
+        // Begin with a dry run. Its errors need no special handling, because a dry run changes
+        // nothing. Only the real run below needs a catch block: if that run fails, the members
+        // might already have stopped accepting log entries, and the user must be warned.
         Standby.PromotionReport plan =
                 standby.recover(lost, coordinator, Standby.Mode.DRY_RUN, false);
         if (!wantsJson()) {
@@ -93,9 +93,9 @@ public final class RecoverCommand extends Subcommand {
     /**
      * Recovers the cluster from the loss of a majority of its members.
      *
-     * <p>Retries on failure, because the recovery can make a member restart, which interrupts the
-     * first attempt. The recovery tells the surviving members to stop accepting log entries. A
-     * member restarts at that point if it is the only voter of a consensus group.
+     * <p>Retries on failure, because the recovery itself can restart a member and so interrupt the
+     * first attempt. The recovery orders the surviving members to stop accepting log entries. That
+     * order restarts any member that is the only voter of a consensus group.
      */
     private Standby.PromotionReport recover(Standby standby, Standby.Member coordinator) {
         Standby.Mode mode = allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE;

@@ -81,14 +81,14 @@ public record ClusterHealth(
     }
 
     /**
-     * A revision of the keyspace that includes all acknowledged writes, found by a linearizable
-     * read.
+     * Makes a linearizable read of the keyspace, and returns the read's revision. That revision
+     * includes all acknowledged writes.
      *
      * @throws KvException if no majority of the members confirms the read
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
-        // Read the revision by describing the keyspace, which is a linearizable read. A get would
-        // also work, but would need a key that is stored in the right consensus group.
+        // For a non-default keyspace, describe the keyspace: that is a linearizable read too. A get
+        // would need a key that is stored in the right consensus group.
         if (!keyspace.equals("default"))
             return client.keyspaces().describe(keyspace).header().revision();
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
@@ -128,8 +128,8 @@ public record ClusterHealth(
     }
 
     /**
-     * The problems that the reachable members have in one consensus group. Not used for the
-     * metadata group (group 1), which also stores the default keyspace.
+     * The problems that the reachable members have in one consensus group. The metadata group
+     * (group 1) is checked separately, from each member's own status.
      */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();

@@ -52,7 +52,11 @@ public record MemberStatuses(List<Row> rows) {
             return failure.map(why -> why.facts().replace(address + ": ", "")).orElse("");
         }
 
-        /** A client whose requests to {@link #address} reach this member and no other. */
+        /**
+         * A view of {@code client} that reaches this row's member, even if a different member
+         * answers at {@link #address}. Returns {@code client} unchanged if the member's id is
+         * unknown.
+         */
         public KvClient through(KvClient client) {
             return id.isEmpty() ? client : client.atMember(id);
         }
@@ -114,8 +118,10 @@ public record MemberStatuses(List<Row> rows) {
 
     /**
      * An address for each member, including members that are down. Normally this is the member's
-     * advertised address. If a member is up but kvctl cannot connect to that address, the list
-     * holds the address of the first member that answered kvctl instead.
+     * advertised address.
+     *
+     * <p>If a member is up but kvctl cannot connect to its advertised address, the list has a
+     * substitute: the address of the first member that answered kvctl.
      *
      * @throws KvException if no member answers
      */
@@ -244,7 +250,7 @@ public record MemberStatuses(List<Row> rows) {
                 .toList();
     }
 
-    /** How many log entries a member's state is behind the highest commit index of any member. */
+    /** The highest commit index among all members, minus this member's applied index. */
     long lag(MemberStatus status) {
         return Math.max(0, max(MemberStatus::commitIndex) - status.appliedIndex());
     }

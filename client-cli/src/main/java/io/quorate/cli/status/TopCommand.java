@@ -59,7 +59,7 @@ public final class TopCommand extends Subcommand {
         if (interval.compareTo(INTERVAL_MIN) < 0)
             throw usageError("--interval must be at least 100ms");
         if (count < 0) throw usageError("--count must be 0 or more, not " + count);
-        // Ctrl-C does not cancel a refresh that is under way.
+        // Do nothing on Ctrl-C: the current refresh finishes, and then the loop below ends.
         interruption().onInterrupt(() -> {});
         long left = refreshes();
         MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());

@@ -37,7 +37,10 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
         return new TopView(now, nowNanos, rates, groups.next(groupsNow, seconds));
     }
 
-    /** Entries per second, for each member or group that has an applied index in both maps. */
+    /**
+     * How many log entries each member or group has applied per second. {@code before} and {@code
+     * now} hold the applied indexes of two samples. Omits keys that are missing from either map.
+     */
     static <K> Map<K, Double> rates(Map<K, Long> before, Map<K, Long> now, double seconds) {
         var rates = new HashMap<K, Double>();
         for (K key : before.keySet()) {

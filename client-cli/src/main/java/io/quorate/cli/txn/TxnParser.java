@@ -173,7 +173,7 @@ final class TxnParser {
         return Keys.between(statement.bytes(1), statement.bytes(2));
     }
 
-    /** Parses {@code range}, its options, and then two bounds or {@code --prefix} and a prefix. */
+    /** Parses {@code range [OPTIONS] START END} or {@code range [OPTIONS] --prefix PREFIX}. */
     private static RangeQuery range(Statement statement) throws SyntaxException {
         long limit = 0;
         By by = By.key;

@@ -39,7 +39,7 @@ public final class DataTypeWorkload {
         return operations.get();
     }
 
-    /** Whether an addition or an increment was acknowledged. */
+    /** Whether the cluster has acknowledged at least one set addition or counter increment. */
     boolean hasWritten() {
         return recorder.hasWritten();
     }

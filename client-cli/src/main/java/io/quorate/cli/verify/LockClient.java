@@ -45,8 +45,8 @@ record LockClient(
             put(lock, FenceOrder.whileHeld(fence, 1));
             put(lock, FenceOrder.whileHeld(fence, 2));
         }
-        // Write once more with the stale fencing token. The release may have failed, so check first
-        // that the lock's key is gone.
+        // Write once more, to test that a stale fencing token is refused. The token is stale only
+        // if the lock's key is gone. Check that first, because the release may have failed.
         if (client.get(lock.fence().key()).kv().isEmpty()) put(lock, FenceOrder.afterEnd(fence));
     }
 

@@ -43,8 +43,8 @@ final class MemberClients implements AutoCloseable {
         private volatile KvClient client;
 
         /**
-         * The id of the member that sent the first response to the current {@code client}; empty
-         * before that response.
+         * This member's id, as learned from the first response that the current {@code client}
+         * received. Empty until that response arrives.
          */
         private String node;
 

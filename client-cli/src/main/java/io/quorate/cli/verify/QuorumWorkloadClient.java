@@ -17,7 +17,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** One client of a {@link QuorumWorkloadRun}. Each request picks a random member and quorum. */
+/**
+ * One client of a {@link QuorumWorkloadRun}. Each request goes to a random member, with a random
+ * read or write quorum size (R or W).
+ */
 final class QuorumWorkloadClient {
 
     private final int number;
@@ -29,7 +32,10 @@ final class QuorumWorkloadClient {
     private Token token = Token.NONE;
     private long puts;
 
-    /** Creates a client. Clients are numbered from 1, and odd-numbered ones use a session. */
+    /**
+     * Creates a client. Clients are numbered from 1. Odd-numbered clients use a {@link Session},
+     * which gives them consistency guarantees such as read-your-writes and monotonic reads.
+     */
     QuorumWorkloadClient(
             int number,
             int copies,

@@ -27,9 +27,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * A workload of transactions across keyspaces, and the checks of its results. Clients transfer
- * money between {@link Accounts}, and check that the total stays the same. Clients also read lists
- * and append to them, both inside and outside such transactions. Thread-safe.
+ * A workload that tests transactions across keyspaces, and checks their results. Clients transfer
+ * money between {@link Accounts}, and check that the total stays the same. Clients also read and
+ * append to lists in transactions, and read the same lists with plain gets. Thread-safe.
  */
 public final class TxnWorkload {
 

@@ -360,9 +360,9 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Saves the recorded operations to the file that {@code --history} names, and returns whether
-     * that worked. Without that option, uses a temporary file. A run that did not pass is always
-     * saved, because another run might not reproduce the fault.
+     * Saves the recorded operations to the {@code --history} file, and returns true on success.
+     * Without {@code --history}, only a run that did not pass is saved, to a temporary file. That
+     * history is worth keeping, because another run might not reproduce the fault.
      */
     private boolean saveHistory(String keyspace, History seen) {
         String record = "the record of all answers ";

@@ -46,8 +46,9 @@ record VerifyReport(
     }
 
     /**
-     * Checks a history of operations that was loaded from a file against a consistency model.
+     * Checks whether a history of operations satisfies a consistency model.
      *
+     * @param file the file that the history was loaded from
      * @throws IllegalArgumentException if the history cannot be checked
      */
     static VerifyReport ofFile(Path file, History seen, Model model) {

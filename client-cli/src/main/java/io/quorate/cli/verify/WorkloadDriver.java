@@ -63,7 +63,7 @@ public abstract class WorkloadDriver<R> {
         isStopped = true;
     }
 
-    /** How many times the task that each client runs in a loop threw a {@link KvException}. */
+    /** How many times a client's task has thrown a {@link KvException}, summed over all clients. */
     long failures() {
         return failures.get();
     }

@@ -103,7 +103,8 @@ final class WorkloadRounds {
     }
 
     /**
-     * The members that, in at least one test round, did not answer the reads that end the round.
+     * The addresses of the members whose data went unchecked in some round. Each round ends with
+     * reads from every member, and the reads from these members failed.
      */
     List<String> unread() {
         return List.copyOf(unread);

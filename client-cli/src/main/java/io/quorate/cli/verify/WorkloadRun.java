@@ -33,17 +33,22 @@ public final class WorkloadRun extends WorkloadDriver<History> {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * The number of keys that range reads may cover, per operation that the run allows. A run ends
-     * early once its range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys in
-     * total. This limits memory: each covered key takes about 300 bytes to record and check, or
-     * half as much if the key is absent.
+     * Limits the memory that range reads take in the history and in the consistency checkers. A run
+     * ends early once its range reads have covered {@code PAIRS_PER_OPERATION * operationsMax} keys
+     * in total. Each range read counts as {@code settings.keys()} keys, however many it returns.
+     *
+     * <p>A key that a range read returns (a key-value pair) takes about 300 bytes. A key in the
+     * range that does not exist still takes half as much, because its absence is checked too.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
     public static final Duration LEFT_BEHIND = Duration.ofHours(1);
 
-    /** The most attempts to grant the run's lease. Only an unknown outcome is retried. */
+    /**
+     * The most attempts to grant the run's lease. A grant is retried only if its outcome is
+     * unknown.
+     */
     private static final int GRANTS_MAX = 3;
 
     /** A client's pause after a failed request, so that it does not retry in a tight loop. */

@@ -115,8 +115,8 @@ public final class AdminServices {
     }
 
     /**
-     * Returns the check that the members use TLS among themselves. Authentication can be turned on
-     * only if this check passes.
+     * Returns the checker that tests whether the members use TLS among themselves. Authentication
+     * can be turned on only if they do.
      */
     public PeerPortCheck peerPorts() {
         return peerPorts;

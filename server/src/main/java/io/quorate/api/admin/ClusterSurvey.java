@@ -82,8 +82,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * A consensus group's availability; empty if no node has reported the group's voters. Voter
-     * lists from nodes that run older releases are ignored.
+     * A consensus group's availability; empty if no node has reported the group's voters. The voter
+     * list is never taken from a node on an older release, because such a node does not report the
+     * group's write quorum size.
      */
     Optional<GroupAvailability> of(GroupId id) {
         SortedSet<NodeId> up = up();
@@ -123,9 +124,9 @@ final class ClusterSurvey {
     /**
      * The availability of a quorum (leaderless) keyspace.
      *
-     * <p>A node on an older release does not report which quorum keyspaces it serves. This method
-     * assumes that such a node serves the keyspace if its replica has finished joining, unless
-     * {@code peers} shows that the replica is not serving.
+     * <p>A node on an older release does not report which quorum keyspaces it serves. Such a node
+     * is assumed to serve this keyspace once its replica has finished joining. If {@code peers}
+     * shows that the replica is not serving, that information overrides the assumption.
      *
      * @param ring the keyspace's replicas
      * @param peers what the local replica knows about the other replicas; empty if there is no
@@ -177,9 +178,9 @@ final class ClusterSurvey {
     }
 
     /**
-     * Whether a quorum (leaderless) keyspace is known to have no complete replica. True if some
-     * replica reports that it has synced with all other nodes that hold the keyspace's data, and
-     * has found no complete copy.
+     * Whether a quorum (leaderless) keyspace is known to have no complete replica. A node reports
+     * this after it has synced with all other replicas and found that none is complete. One such
+     * report is enough.
      */
     boolean isIncomplete(GroupId ring) {
         return !where(response -> response.getIncompleteRingsList().contains(ring.value()))

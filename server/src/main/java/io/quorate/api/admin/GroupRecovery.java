@@ -32,10 +32,11 @@ import java.util.TreeSet;
 record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localGroups) {
 
     /**
-     * Whether {@link #recover} may be called to replace the keyspace's lost consensus groups with
-     * empty groups. Always true for a keyspace that is stored on a subset of the members, because
-     * {@code recover} itself checks which groups are lost. For a keyspace that is stored on every
-     * member, true only if all its replicas are damaged.
+     * Whether {@link #recover} applies to this keyspace.
+     *
+     * <p>If the keyspace is stored on a subset of the members, the result is always true, and
+     * {@code recover} finds out which groups are lost. If the keyspace is stored on every member,
+     * the result is true only if all its replicas are damaged.
      */
     boolean mayRecover(KeyspaceLocation home, ClusterSurvey survey) {
         return home.placed().isPresent() || isDamagedEverywhere(home, survey);
@@ -168,9 +169,9 @@ record GroupRecovery(GroupContext context, ServedGroup first, LocalGroups localG
      * An upper bound on the revisions that a lost consensus group has used. The recreated group
      * starts above this bound, so that no revision is reused.
      *
-     * <p>The bound is recorded in the cluster's metadata group (group 1). If an older release
-     * created the cluster, the recorded bound can be too low, so this method returns at least a
-     * conservative estimate.
+     * <p>The metadata group (group 1) records the bound. If an older release created the cluster,
+     * the recorded bound can be too low. The result is then the recorded bound or a deliberately
+     * high estimate, whichever is larger.
      */
     private long markOf(KeyspaceLocation lost) {
         KeyValueMachine state = first.state();

@@ -204,9 +204,10 @@ record KeyspaceCatalog(ServedGroup group, LocalGroups localGroups) {
     }
 
     /**
-     * Describes a keyspace whose consensus group has lost its majority. The size is marked as
-     * unknown, because the group cannot report it. Used in the response when such a keyspace is
-     * deleted. Returns empty unless the keyspace's replicas are assigned to selected members.
+     * Describes a keyspace for the response to its deletion, when the keyspace's consensus group
+     * has lost its majority. That group cannot report the size, so the size is marked as unknown.
+     *
+     * <p>Returns empty unless the group runs on selected members only, as with {@code --copies}.
      */
     Optional<io.quorate.v1.Keyspace> withoutMajority(String name) {
         return group.state()

@@ -54,8 +54,9 @@ record KeyspacePlacement(
     }
 
     /**
-     * Makes a new consensus group's revisions start above {@code floor}. They also start above the
-     * revisions of any deleted keyspace that had the new keyspace's name.
+     * Makes the revisions of a new keyspace's consensus group start above {@code floor}. If the
+     * keyspace reuses the name of a deleted keyspace, the new revisions also start above the
+     * deleted keyspace's revisions.
      *
      * <p>This needs cluster version {@link ClusterVersion#WITH_REVISION_MARKS}. In an older
      * cluster, the method throws a gRPC error if {@code floor} is set, and otherwise returns {@code
@@ -135,9 +136,9 @@ record KeyspacePlacement(
      * <ul>
      *   <li>A learner (non-voting member) of the primary site qualifies too, if it already holds a
      *       replica of this keyspace or has room for one.
-     *   <li>Members that are being drained are left out. So are members that are down and hold no
-     *       replica of this keyspace. But nobody is left out if the result would be smaller than
-     *       the number of voting members.
+     *   <li>A member is excluded if it is being drained, or if it is down and holds no replica of
+     *       this keyspace. This rule is skipped if it would leave fewer candidates than the cluster
+     *       has voters.
      * </ul>
      */
     private SortedSet<NodeId> ringHosts(Members members, List<NodeId> replicas) {
@@ -173,8 +174,8 @@ record KeyspacePlacement(
     }
 
     /**
-     * The consensus engine with this name, or this group's engine if the name is empty. Throws a
-     * gRPC error for an unknown name.
+     * The consensus engine (Raft or Paxos) with the given name. An empty name selects the engine of
+     * the consensus group that serves the request. Throws a gRPC error for an unknown name.
      */
     EngineKind engine(String word) {
         if (word.isEmpty()) return group.engine();

@@ -328,9 +328,9 @@ record KeyspacesService(
     }
 
     /**
-     * Wraps {@code call} so that its response describes the keyspace as {@code keyspace} does.
-     * Otherwise the response would wrongly show zero keys: the metadata group builds the response,
-     * and does not count keys that other consensus groups store.
+     * Wraps {@code call} to replace the keyspace description in its response with {@code keyspace}.
+     * The original description would wrongly show zero keys. It comes from the metadata group,
+     * which does not count the keys that other consensus groups store.
      */
     private static StreamObserver<KeyspaceResponse> describing(
             io.quorate.v1.Keyspace keyspace, StreamObserver<KeyspaceResponse> call) {

@@ -137,8 +137,8 @@ record LoadingService(
     }
 
     /**
-     * Supplies the lease owners that the caller is allowed to see. The supplier may be called on
-     * any thread.
+     * Supplies the object that a dump uses to find the user who owns each lease. That object
+     * reveals only the users that the caller may see. The supplier may be called on any thread.
      */
     private Supplier<SavedLeases> ownersFor(Permit permit, int keyspace) {
         Accounts accounts = accounts();
@@ -194,9 +194,9 @@ record LoadingService(
 
     /**
      * Checks that the caller may dump the keyspace, and that the requested revision can be read.
-     * Revision 0 means the latest. A revision below the compaction point can be read only if it was
-     * protected from compaction. The revision check is skipped while a restore or import is loading
-     * data into the consensus group.
+     * Revision 0 means the latest. A compacted revision can be read only if a {@code HoldHistory}
+     * call has preserved it. The revision is not checked while a restore or import is loading data
+     * into the consensus group.
      */
     private record DumpGuard(LoadingService service, Permit permit, long revision)
             implements ReadGuard {

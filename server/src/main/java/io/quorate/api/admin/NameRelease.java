@@ -41,9 +41,9 @@ final class NameRelease {
     }
 
     /**
-     * Sends the delayed responses to the requests that deleted the group's keyspace, if any. Called
-     * when this node stops serving the group, which frees the deleted keyspace's name. Also called
-     * when a response has waited too long.
+     * Sends the delayed responses to requests that deleted this group's keyspace. Called when this
+     * node stops serving the group, because the keyspace's name is then free. Also called when a
+     * response has waited too long.
      */
     void ended() {
         end.complete(null);

@@ -32,7 +32,10 @@ record PartitionDeletion(GroupContext first, KeyspaceCatalog catalog, EventLoop 
      */
     private static final long WAIT_SECONDS_MAX = 60;
 
-    /** Responds when all partitions are deleted, so no write to them succeeds after that. */
+    /**
+     * Deletes the keyspace. Responds only after all its partitions are deleted, so that no write to
+     * the keyspace can succeed after the response.
+     */
     void delete(String name, int keyspace, StreamObserver<KeyspaceResponse> responses) {
         var response = KeyspaceResponse.newBuilder();
         response.getKeyspaceBuilder().setName(name).setId(keyspace);

@@ -46,8 +46,9 @@ record RingRecovery(GroupContext context, ServedGroup first) {
                         .addAllRemaining(GroupsService.names(remaining))
                         .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
         response.setIncomplete(survey.isIncomplete(home.group()));
-        // Once the unreachable replicas are abandoned, it may turn out that no remaining replica
-        // has a complete copy.
+        // A keyspace is "incomplete" if none of its replicas has all its data. A keyspace that is
+        // not being served may turn out to be incomplete only after its unreachable replicas are
+        // abandoned, so allow for that case too.
         boolean mayBeIncomplete =
                 response.getIncomplete() || (!silent.isEmpty() && !survey.isServed(home.group()));
         List<Command> commands = plan(home, silent);
@@ -69,10 +70,10 @@ record RingRecovery(GroupContext context, ServedGroup first) {
     }
 
     /**
-     * The commands that make the keyspace stop waiting for {@code leavers}, removed replicas that
-     * have not handed over their keys. Those keys are abandoned.
+     * The commands that make the keyspace stop waiting for {@code leavers}. These are removed
+     * replicas that have not handed over their keys. Their keys are abandoned.
      *
-     * <p>The first command protects the last backup that still has those keys. The command starts a
+     * <p>The first command protects the last backup that still has the abandoned keys. It starts a
      * new timeline of the cluster's data, as a restore does. When old backups are pruned, the last
      * backup of the old timeline is kept.
      */

@@ -75,7 +75,7 @@ public record ServedGroup(
         return ReplicaPosition.of(engineView.round(), state);
     }
 
-    /** The response header of an eventual read of this member's replica. */
+    /** The response header for an eventually consistent read of this member's replica. */
     public ResponseHeader header(ResponseHeaders headers) {
         return headers.ofRead(position(), ReplicaInput.ReadLevel.EVENTUAL);
     }

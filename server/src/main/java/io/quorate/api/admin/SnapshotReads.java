@@ -60,7 +60,7 @@ public final class SnapshotReads {
                 .orElseGet(services::getFirst);
     }
 
-    /** Refuses the waiting calls of all groups, because the node stops. */
+    /** Stops all snapshot services when the node shuts down. Their queued calls fail. */
     public void stop() {
         services.forEach(MaintenanceService::stop);
     }

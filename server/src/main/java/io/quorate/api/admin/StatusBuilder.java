@@ -157,8 +157,8 @@ record StatusBuilder(
 
     /**
      * Looks up a node's peer address in the metadata group (group 1), which lists all members of
-     * the cluster. A group with replicas on only some members needs this lookup, because its own
-     * member list has no addresses.
+     * the cluster. The lookup is needed for groups that have replicas on only some members: their
+     * own member lists contain no addresses.
      */
     private String peerAddress(NodeId node) {
         return localGroups
@@ -203,9 +203,10 @@ record StatusBuilder(
     /**
      * The phase of this consensus group's membership change.
      *
-     * <p>Group 1 stores the member list, so its phase stands for the whole cluster. It reports
-     * "settled" only after this node's other groups have completed the change too. Groups with
-     * replicas on only some members do not delay that report.
+     * <p>Group 1 stores the cluster's member list, so clients take group 1's phase as the phase of
+     * the whole cluster. Group 1 therefore reports "settled" only after this node's other groups
+     * have completed the change too. It does not wait for groups that have replicas on only some
+     * members.
      */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {

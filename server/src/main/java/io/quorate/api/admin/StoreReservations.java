@@ -38,8 +38,8 @@ final class StoreReservations {
     }
 
     /**
-     * The nodes that will get a replica of a keyspace that is being created. A node appears once
-     * per such replica. The caller may modify the list.
+     * The nodes that will store the keyspaces now being created, with one entry per replica. A node
+     * can therefore appear several times. The caller may modify the list.
      */
     List<NodeId> reservedNodes() {
         List<NodeId> reserved = new ArrayList<>();
@@ -91,7 +91,7 @@ final class StoreReservations {
                 });
     }
 
-    /** The nodes that hold a replica of the keyspace or partition that {@code route} locates. */
+    /** The nodes that hold the replicas of a keyspace or partition, given its route. */
     SortedSet<NodeId> nodesOf(Route route) {
         return route instanceof Route.InGroup inGroup && inGroup.placed().isPresent()
                 ? inGroup.placed().get().nodes()

@@ -4,7 +4,7 @@ import io.quorate.call.GrpcErrors;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.state.KeyValueMachine;
 
-/** Refuses a feature until all members support it, as during a rolling upgrade. */
+/** Refuses a feature while some members are too old for it, as in a rolling upgrade. */
 record VersionChecks(KeyValueMachine state, KeyValueMachine firstState) {
 
     /**

@@ -219,8 +219,8 @@ public final class InternalClient implements AutoCloseable {
             Q message,
             Function<List<A>, T> decode) {
         var headers = new Metadata();
-        // Name the keyspace in a header too. A keyspace that the user may not see then gives the
-        // same error as a keyspace that does not exist.
+        // Also name the keyspace in a header. With that header, the server gives the same error for
+        // a keyspace that is hidden from the user as for one that does not exist.
         if (!keyspace.isEmpty()) headers.put(KeyspaceHeader.KEY, keyspace);
         locationOf
                 .apply(keyspace)

@@ -41,13 +41,14 @@ public record InternalKeyWriter(InternalClient client) {
         /** The write was not done, and never will be. */
         record NotDone(String why) implements Outcome {}
 
-        /** The write may have been done, or may still be. */
+        /** The outcome is unknown: the write may have taken effect, or may take effect later. */
         record Unknown(String why) implements Outcome {}
     }
 
     /**
      * Sets a key's value. In a quorum (leaderless) keyspace, this replaces all concurrent values of
-     * the key. The future fails only if a credential or a permission is missing.
+     * the key. The future fails only on an authentication or authorization error. Other errors are
+     * reported in the {@code Outcome}.
      */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
@@ -87,7 +88,10 @@ public record InternalKeyWriter(InternalClient client) {
                 () -> client.callIn(context.getKeyspace(), KvGrpc.getPutMethod(), put, done), 1);
     }
 
-    /** Removes a key. The future fails only if a credential or a permission is missing. */
+    /**
+     * Removes a key. The future fails only on an authentication or authorization error. Other
+     * errors are reported in the {@code Outcome}.
+     */
     public CompletionStage<Outcome> delete(String keyspace, Bytes key) {
         var delete =
                 DeleteRequest.newBuilder()

@@ -18,7 +18,7 @@ import java.util.Optional;
 /** The gRPC channels to the members' client ports. Thread-safe. */
 final class MemberChannels {
 
-    /** The most open channels. This is twice the largest possible number of members. */
+    /** The limit on open channels: twice the largest possible number of members. */
     private static final int CHANNELS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoopGroup loop;

@@ -212,9 +212,10 @@ public final class EtcdApi {
     }
 
     /**
-     * Falls back to the default keyspace when the lookup of the caller's keyspace fails. Only
-     * Authenticate, AuthStatus and MemberList fall back, because they touch no keys. MemberList
-     * still fails if the caller's keyspace does not exist.
+     * Handles a failed lookup of the caller's keyspace for Authenticate, AuthStatus and MemberList.
+     * These methods touch no keys, so they can use the default keyspace instead. Authenticate and
+     * AuthStatus do so after any error. MemberList does so after any error except {@code
+     * KEYSPACE_NOT_FOUND}, which is passed on to the client.
      */
     private static EtcdNode withoutKeyspace(
             EtcdNode ofDefault, MethodDescriptor<?, ?> method, Throwable why) {
@@ -265,12 +266,12 @@ public final class EtcdApi {
             return Optional.of(EtcdAvailability.turnedAway());
         EtcdGroup group = node.group();
         // Refuse sign-ins if the group that stores the users has had no leader for longer than an
-        // election takes. The client then signs in at another member. This matters because etcd's
-        // Go client signs in before each new stream, and other members might reject an auth token
-        // issued here.
+        // election takes. This member's copy of the users could be outdated, so other members might
+        // reject an auth token that it issues now. etcd's Go client signs in before each new
+        // stream, and the refusal makes it sign in at another member.
         //
-        // Do not refuse if any user has a personal default keyspace (a "home"). That keyspace can
-        // be in another group that still works, and the user must sign in to reach it.
+        // But allow sign-ins if any user has a personal default keyspace (a "home"). That keyspace
+        // might be in another group that still works, and the user must sign in to reach it.
         if (caller.needsLeader()
                 && EtcdMethods.signsIn(method)
                 && group.hasLostLeader()

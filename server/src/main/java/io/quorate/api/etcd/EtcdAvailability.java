@@ -67,8 +67,8 @@ final class EtcdAvailability {
     }
 
     /**
-     * The error with which this member turns an etcd client away. No other error makes etcd's Go
-     * client retry a write at another member.
+     * The error with which this member refuses an etcd client's call. It must be this exact error,
+     * because only this one makes etcd's Go client retry a write at another member.
      */
     static StatusRuntimeException turnedAway() {
         return TURNED_AWAY.asRuntimeException();

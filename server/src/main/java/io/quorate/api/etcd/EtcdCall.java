@@ -80,8 +80,8 @@ final class EtcdCall {
     }
 
     /**
-     * Creates a copy of this call that is not canceled when the client disconnects. After a
-     * disconnect, a request in progress runs to completion, but is not retried if it fails.
+     * Like {@link #detached}, except that retries stop once this call has ended. So if the client
+     * disconnects, a request in progress runs to completion, but is not retried if it fails.
      */
     EtcdCall uncancelable() {
         return new EtcdCall(node, client, context.fork(), () -> !hasEnded);

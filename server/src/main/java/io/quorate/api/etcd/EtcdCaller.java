@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param connection the addresses and the certificate of the client, or of the member that
  *     forwarded the call
- * @param forwardedBy if a member forwarded the call, the original client's user, which that member
- *     sends in a header. Empty if the client called directly
+ * @param forwardedBy the original client's user, if another member forwarded the call. The
+ *     forwarding member sends that user in a header. Empty if the client called directly
  * @param portKeyspace the keyspace to which the port is dedicated, if any
  * @param named the keyspace named in the call's header, or else {@code portKeyspace}
  */

@@ -42,7 +42,10 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdErrors.class);
 
-    /** Methods safe to retry. Under overload they return UNAVAILABLE, so that clients retry. */
+    /**
+     * The methods that are safe to retry. When the node is overloaded, they fail with UNAVAILABLE,
+     * so that clients retry them.
+     */
     private static final Set<String> REPEATABLE =
             Set.of(
                     "Range",
@@ -85,9 +88,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         if (AccessErrors.isNotMember(status)) return EtcdAvailability.turnedAway().getStatus();
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // Tell a client with an expired auth token to sign in again, even if its call failed as
-        // overloaded. Such a call counts as unauthenticated, so it gets little memory and easily
-        // exceeds that limit.
+        // A call with an expired auth token counts as unauthenticated. Unauthenticated calls get
+        // little memory, so they easily fail as overloaded. Report the expired token instead of the
+        // overload, so that the client signs in again.
         boolean hasEndedToken =
                 meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()
@@ -96,9 +99,9 @@ record EtcdErrors(Port port, BooleanSupplier isExcluded) implements ServerInterc
         Optional<EtcdError> error = of(reasonOf(detail), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // On a stream, replace "no leader" with a timeout, because etcd's clients never reopen a
-        // stream that failed with "no leader". A client can opt in to "no leader" with the
-        // require-leader header. Ignore that header if this member is shutting down, was removed or
-        // has lost its disk, because the client must then reconnect to another member.
+        // stream that failed with "no leader". Keep "no leader" only for a client that asked for it
+        // with the require-leader header. Ignore that header if this member is shutting down, was
+        // removed or has lost its disk: the timeout makes the client try another member.
         boolean isLeaving =
                 detail.getReason() == ErrorReason.SHUTTING_DOWN || isExcluded.getAsBoolean();
         boolean mayEnd = EtcdCall.needsLeader(headers) && !isLeaving;

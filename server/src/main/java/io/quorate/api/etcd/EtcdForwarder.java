@@ -35,7 +35,10 @@ final class EtcdForwarder {
         return (A) response.toBuilder().setField(field, header.build()).build();
     }
 
-    /** Forwards a stream. If the replica moves or dies, the client resumes it. */
+    /**
+     * Forwards a streaming call. If the replica that serves the stream moves or dies, it is up to
+     * the client to reopen the stream.
+     */
     static <Q, A> ServerCall.Listener<Q> forward(EtcdCall call, ServerCall<Q, A> stream) {
         MethodDescriptor<Q, A> method = stream.getMethodDescriptor();
         return call.node()

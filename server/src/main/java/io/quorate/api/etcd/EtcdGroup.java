@@ -111,8 +111,9 @@ public final class EtcdGroup {
     }
 
     /**
-     * How long this replica has had no leader. A full or hung disk alone does not make a follower
-     * leaderless, because the follower must keep forwarding lease renewals and reads to its leader.
+     * How long this replica has had no leader. Unlike {@code Replica.leaderlessNanos}, this is 0
+     * for a follower whose only problem is a full or hung disk. That follower must keep forwarding
+     * lease renewals and reads to its leader.
      */
     long leaderlessNanos() {
         return hasLeader() && !isExcluded() ? 0 : leaderlessNanos.getAsLong();

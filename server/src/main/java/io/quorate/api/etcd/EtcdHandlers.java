@@ -45,7 +45,7 @@ final class EtcdHandlers {
                     "Downgrade",
                     "a restart with the older kvd");
 
-    /** Starts a call whose keyspace is known. */
+    /** Starts serving an etcd call, after the call's keyspace has been determined. */
     interface Handler<Q, A> {
         ServerCall.Listener<Q> start(EtcdCall call, ServerCall<Q, A> client, Metadata headers);
     }
@@ -196,8 +196,8 @@ final class EtcdHandlers {
 
     /**
      * Registers a unary read method that needs no leader. If this member has just started, each
-     * call first waits for the member to catch up. If the member finds no leader, these calls stop
-     * waiting sooner than other calls: see {@link ReplicaWaits#isAdmittedLocally}.
+     * call first waits for the member to catch up. If no leader is found, these calls stop waiting
+     * sooner than other calls do: see {@link ReplicaWaits#isAdmittedLocally}.
      */
     private <Q, A extends Message> void ofLocalData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
@@ -211,9 +211,11 @@ final class EtcdHandlers {
 
     /**
      * Registers a method that changes users or roles. etcd allows such changes while authentication
-     * is off, but Quorate does not. So if authentication is off, the call first turns it on in open
-     * mode, where anonymous callers have the root role. That step is skipped if {@code canSucceed}
-     * says that the change would fail anyway.
+     * is off, but Quorate does not. So if authentication is off, the call first turns it on in
+     * "open" mode, which gives anonymous callers the root role.
+     *
+     * @param canSucceed whether the change can succeed. If not, the call does not turn
+     *     authentication on
      */
     private <Q, A extends Message> void ofAccounts(
             MethodDescriptor<Q, A> method,

@@ -31,7 +31,10 @@ record EtcdKeys(ByteString start, ByteString end) {
         return end.isEmpty();
     }
 
-    /** Whether the range ends at or before its start. Quorate rejects that; etcd finds no keys. */
+    /**
+     * Whether the range ends at or before its start, as [b, a) does. Such a range needs special
+     * handling: etcd treats it as matching no keys, but Quorate's API rejects it.
+     */
     boolean isEmpty() {
         return !isOne() && !endsAfter(start);
     }

@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Resolves the keyspace of an etcd call, and waits until the {@link Router} can route the call to a
- * local or remote replica. To etcd clients, a keyspace with its own group looks like a separate
- * etcd cluster. Runs on the event loop.
+ * Finds the keyspace that an etcd call is for. Then waits until the {@link Router} can send the
+ * call to a local or remote replica of that keyspace. Runs on the event loop.
+ *
+ * <p>To etcd clients, a keyspace that has its own consensus group looks like a separate etcd
+ * cluster.
  */
 final class EtcdKeyspaces {
 
@@ -63,10 +65,11 @@ final class EtcdKeyspaces {
      * this node.
      *
      * <p>For a stream with etcd's require-leader header, this method also waits for a leader to be
-     * elected, and fails with "no leader" if that takes too long. This node waits even if it will
-     * forward the stream, because a forwarded stream cannot deliver that error: {@link
-     * ResumableStream} would replace the other member's "no leader" with an error that makes the
-     * client reopen the stream.
+     * elected, and fails with "no leader" if that takes too long.
+     *
+     * <p>This node does the waiting even if it will forward the stream. A "no leader" error from
+     * the other member would never reach the client: {@link ResumableStream} replaces it with an
+     * error that makes the client reopen the stream.
      */
     CompletableFuture<EtcdNode> resolve(EtcdCaller caller, MethodDescriptor<?, ?> method) {
         long startNanos = System.nanoTime();

@@ -47,7 +47,7 @@ final class EtcdLeases {
 
     private EtcdLeases() {}
 
-    /** Throws "lease not found" if the id is out of range. 0 means no lease, and passes. */
+    /** Throws "lease not found" if the id is negative. Accepts 0, which means "no lease". */
     static void requirePossible(long lease) {
         if (lease < 0) throw EtcdError.LEASE_NOT_FOUND.exception();
     }

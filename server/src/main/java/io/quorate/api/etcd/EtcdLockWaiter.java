@@ -64,10 +64,9 @@ final class EtcdLockWaiter {
     private long written;
 
     /**
-     * The create revision of the lock's queue entry if this call has had to rewrite that entry;
-     * otherwise 0. Calls with the same lease share one entry, and only its last writer may remove
-     * it. So if another call wrote the entry last, this call rewrites it before reporting the lock
-     * as held.
+     * The create revision of the queue entry that this call last rewrote; 0 if none. A call
+     * rewrites its entry so that no other call can remove it (rule 3 in the class comment). This
+     * field keeps the call from rewriting the same entry twice.
      */
     private long seenFirst;
 

@@ -40,8 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * The calls of etcd's Lock and Election services. Quorate's lock queues use the same keys as
- * etcd's. Runs on the event loop.
+ * Serves etcd's Lock and Election services with Quorate's locks. Both systems store a lock's queue
+ * of waiters under the same keys. Runs on the event loop.
  */
 final class EtcdLocks {
 

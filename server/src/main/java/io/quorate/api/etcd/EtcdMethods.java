@@ -110,8 +110,9 @@ public final class EtcdMethods {
     }
 
     /**
-     * Whether this method reports a member's state. A member serves these methods even while it
-     * refuses all other etcd calls.
+     * Whether this method is Status, Alarm or MemberList, with which operators inspect a member. A
+     * member serves these methods even when it refuses all other etcd calls, for example because it
+     * lags far behind.
      */
     static boolean inspectsMember(MethodDescriptor<?, ?> method) {
         return OF_OPERATORS.contains(method.getBareMethodName());
@@ -152,16 +153,18 @@ public final class EtcdMethods {
     }
 
     private static MethodSpec<?> newSpec(MethodDescriptor<?, ?> method) {
-        // Two more kinds of method count as read-only. Streams (watches, lease renewals) count
-        // because clients resume a broken stream by themselves. The methods for hashes, alarms and
-        // defragmentation count because they change nothing in Quorate.
+        // Besides true reads, mark these methods as read-only:
+        // - Streams (watches, lease renewals), because clients resume a broken stream by
+        //   themselves.
+        // - Status, Alarm, Hash, HashKV and Defragment, because they change nothing in Quorate.
         boolean isRead =
                 isReadOnly(method)
                         || !method.getType().serverSendsOneMessage()
                         || MAINTAIN_REPLICA.contains(method.getBareMethodName());
         MethodSpec<?> spec = MethodSpec.ofEtcd(method);
         if (isRead) return spec.with(MethodSpec.Trait.READ_ONLY);
-        // A repeated Lock or Campaign takes over the queue entry of its lease.
+        // Lock and Campaign are safe to repeat: a retry with the same lease reuses the first
+        // attempt's entry in the lock's queue.
         return OF_LOCK_QUEUE.contains(method.getBareMethodName())
                 ? spec.with(MethodSpec.Trait.REPEATABLE)
                 : spec;

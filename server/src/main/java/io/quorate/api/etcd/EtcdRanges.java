@@ -30,13 +30,13 @@ import java.util.concurrent.CompletableFuture;
  */
 final class EtcdRanges {
 
-    /** The heap overhead of one encoded key, in addition to its bytes. */
+    /** The heap bytes that each key-value pair in a response needs beyond its serialized size. */
     private static final int KEY_OVERHEAD_BYTES = 40;
 
     /**
-     * The size below which key-value pairs count as small. A multi-page read saves heap by keeping
-     * a page serialized if the page's pairs are small on average. Serializing larger pairs would
-     * save hardly any heap.
+     * Key-value pairs below this size count as small. If a page's pairs are small on average, a
+     * multi-page read keeps that page and all later pages in serialized form. This saves much heap
+     * for small pairs, but almost none for larger pairs.
      */
     private static final long SMALL_KEY_BYTES = 4 << 10;
 
@@ -90,8 +90,8 @@ final class EtcdRanges {
     }
 
     /**
-     * Completes {@code room} once there is memory for a response of this size. Free memory in
-     * either budget is enough.
+     * Completes {@code room} once there is memory for a response of this size, in either {@code
+     * node} or {@code share}.
      *
      * <p>This method is static so that its callback does not keep the collected pages in memory
      * after the call has ended.

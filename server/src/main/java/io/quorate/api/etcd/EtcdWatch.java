@@ -61,9 +61,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private long heldBytes;
 
     /**
-     * The bytes of buffered events that are not yet counted in {@link #partial}. A watch buffers a
-     * revision's events until all of them have arrived, and {@code partial} limits the memory of
-     * these buffers.
+     * The bytes of buffered events that this watch has not yet reported to {@link #partial}, which
+     * limits the total buffer memory of this node's etcd watches.
      */
     private long unreportedBytes;
 

@@ -46,7 +46,10 @@ final class PartialRevisions {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether a watch may take more events. A watch refused for lack of memory is woken later. */
+    /**
+     * Whether a watch may take more events. If the memory limit makes the watch pause, this class
+     * wakes the watch later.
+     */
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
         if (watch.equals(first())) return true;

@@ -67,8 +67,8 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
     }
 
     /**
-     * Whether a single-key get can answer the query. A range that can hold no key also uses a get,
-     * only to obtain the response header.
+     * Whether the query is served by a get of a single key. A range that cannot contain any key,
+     * such as [b, a), is also served by a get, because the response still needs a header.
      */
     boolean isGet() {
         return keys.isEmpty() || (keys.isOne() && !isFiltered());

@@ -129,9 +129,9 @@ final class RenewalStreams {
          *
          * <ul>
          *   <li>A network partition is likely: this node seems cut off, or the metadata group
-         *       (group 1) has lost its leader. That group has the shortest timeouts, so it notices
-         *       first. The limit is short, but not zero, because the lease might be in a group that
-         *       still works.
+         *       (group 1) has lost its leader. Group 1 has the shortest timeouts, so it is the
+         *       first group to notice a partition. The limit is short, but not zero, because the
+         *       lease might be in a group that still works.
          *   <li>A renewal has succeeded, so a TTL is known. The limit is a fraction of the shortest
          *       TTL on the stream, but at least twice the time that an election can take.
          *   <li>This node forwards the stream to another member, which could hang. The limit is

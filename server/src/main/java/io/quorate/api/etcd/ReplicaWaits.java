@@ -52,8 +52,8 @@ record ReplicaWaits(EtcdCall call) {
      * write stays committed in either case.
      */
     private CompletableFuture<Boolean> hasApplied(long revision) {
-        // Do not wait if the local replica has stopped serving. This node then forwards the
-        // client's next calls to another member, where the client sees its write. Only a
+        // Do not wait if the local replica has stopped serving. The client will still see its
+        // write, because this node then forwards the client's next calls to another member. Only a
         // serializable read might miss the write, and such a read is allowed to be stale.
         if (node().revision() >= revision || !node().group().serves()) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();

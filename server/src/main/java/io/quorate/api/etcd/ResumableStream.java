@@ -64,12 +64,12 @@ final class ResumableStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     /**
-     * Whether the stream failed because its replica moved or died, so that the client should resume
-     * the stream.
+     * Whether the stream failed because the replica that served it has moved or died. The client
+     * should then resume the stream.
      *
-     * <p>If the stream was forwarded to another node, every "no leader" error counts, because that
-     * node's replica might have just died or might be starting. When the client reopens the stream,
-     * {@link EtcdKeyspaces} waits for a leader.
+     * <p>If the stream was forwarded to another node, any "no leader" error makes the result true.
+     * That node also sends this error when its replica has just died or is still starting. When the
+     * client reopens the stream, {@link EtcdKeyspaces} waits for a leader.
      */
     private boolean isBrokenByReplica(Status status, Metadata trailers) {
         if (status.isOk()) return false;

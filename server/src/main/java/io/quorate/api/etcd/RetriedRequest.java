@@ -75,10 +75,12 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private final BooleanSupplier isNextLocal;
 
     /**
-     * Whether this request joins or leaves a lock's queue while some member might still run release
-     * 0.4.0. Such a request is unsafe to repeat, because one Lock call could delete the key with
-     * which another call holds the lock. Lock calls with the same lease share that key, and 0.4.0
-     * lacks the safeguards described in {@link EtcdLockWaiter}.
+     * Whether this request is unsafe to repeat because some member might still run release 0.4.0.
+     * This applies only to requests that join or leave a lock's queue.
+     *
+     * <p>Lock calls with the same lease share one key in the queue. In 0.4.0, one call can delete
+     * that key while another call holds the lock. {@link EtcdLockWaiter} describes how later
+     * releases prevent this.
      */
     private final boolean mayMeetOldLockCall;
 
@@ -95,7 +97,11 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     /** Whether the last failure is transient, and the request is safe to send again. */
     private boolean mayRepeat;
 
-    /** Whether this is a forwarded Lock or Campaign that a lost or stopping replica has ended. */
+    /**
+     * Whether an attempt of this Lock or Campaign was cut off after it was forwarded to another
+     * member. Either contact with that member was lost, so that the outcome is unknown, or the
+     * member turned the call away, for example because it was stopping.
+     */
     private boolean wasWaitInterrupted;
 
     RetriedRequest(
@@ -198,8 +204,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether to repeat an interrupted Lock or Campaign although its next replica finds no leader.
-     * The call's key may be in the queue, and would stay there if the call failed.
+     * Whether to retry a Lock or Campaign even after a "no leader" or timeout error. This applies
+     * once an earlier attempt has been cut off (see {@link #wasWaitInterrupted}). That attempt may
+     * have put a key in the lock's queue, and giving up would leave the key there.
      */
     private boolean waitsForMajority(Status status) {
         return wasWaitInterrupted
@@ -237,8 +244,8 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
      * range reads, reads of the local replica, and calls that can be forwarded to another member.
      */
     private Optional<Long> timeoutMillis() {
-        // A call that can be forwarded to another member needs no timeout here. The replica that
-        // serves the call enforces its own timeout, and pings detect if that member has died.
+        // A call that can be forwarded to another member needs no timeout here. The member that
+        // serves the call enforces its own timeout, and keepalive pings detect that member's death.
         if (EtcdMethods.isForwardable(method) || isLocal) return Optional.empty();
         return switch (request) {
             case GetRequest _, RangeRequest _ -> Optional.empty();
@@ -252,13 +259,14 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this request is for a key that is already in a lock's queue. Such a request is
-     * retried without a time limit while the cluster elects a leader. There are two kinds:
+     * Whether this request concerns a key that is already in a lock's queue. If so, the request is
+     * retried without a time limit while the cluster elects a leader. There are two cases:
      *
      * <ul>
-     *   <li>A wait for the key to get the lock. In etcd, too, this wait outlasts an election.
-     *   <li>The removal of the key after its Lock call has failed. If the removal gave up, the key
-     *       would eventually get the lock, although no client is waiting for it.
+     *   <li>The request waits for the lock. In etcd, too, a client keeps waiting through an
+     *       election.
+     *   <li>The request removes the key of a failed Lock call. If the key stayed in the queue, it
+     *       would eventually hold the lock for a client that is no longer waiting.
      * </ul>
      */
     private boolean isQueuedForLock() {
@@ -270,8 +278,11 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     /**
-     * Whether this is a forwarded Lock or Campaign whose repetition would take over its queue
-     * entry. A request without a lease would get a new lease, and wait behind its own first entry.
+     * Whether this is a forwarded Lock or Campaign that names a lease.
+     *
+     * <p>The lease matters for retries. With a lease, a retry reuses the first attempt's entry in
+     * the lock's queue. Without one, a retry would get a new lease and a second entry, and would
+     * wait behind the first entry.
      */
     private boolean isForwardedLock() {
         return (request instanceof EtcdLock.LockRequest lock && lock.getLease() != 0)

@@ -28,10 +28,10 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
             return next.startCall(call, headers);
         EtcdKeyspaces tenants = keyspaces.get().get();
         EtcdCaller caller = EtcdCaller.of(Port.CLIENTS, call, headers, ports);
-        // Use the ordinary health check if the call is for the cluster's default keyspace. Use it
-        // also if the call names no keyspace and comes with a node's certificate. Only users have
-        // personal default keyspaces, so a node's call skips that lookup, which could block on the
-        // consensus group that stores the users.
+        // Use the ordinary health check if the call is for the cluster's default keyspace. A call
+        // that names no keyspace is for the caller's default keyspace, and a user can have a
+        // personal one. A caller with a node's certificate has none, so do not look one up: the
+        // lookup could block on the consensus group that stores the users.
         if (tenants.isOfDefault(caller)
                 || (caller.named().isEmpty() && caller.remote().node().isPresent()))
             return next.startCall(call, headers);
@@ -50,7 +50,7 @@ record TenantHealth(Supplier<Optional<EtcdKeyspaces>> keyspaces, KeyspacePorts p
         return new SimpleForwardingServerCall<>(call) {
             @Override
             @SuppressWarnings(
-                    "unchecked") // The unary method of the health service has this response.
+                    "unchecked") // A unary health call always returns a HealthCheckResponse.
             public void sendMessage(A ofFirstGroup) {
                 super.sendMessage(
                         (A)

@@ -22,15 +22,15 @@ import java.util.function.LongSupplier;
  */
 final class TenantThrottle {
 
-    /** The size from which a request or response is large. */
+    /** A request or response counts as large if it has at least this many bytes. */
     static final int LARGE_BYTES = 256 << 10;
 
     private static final double BYTES_PER_SECOND_MIN = 2 << 20;
 
     /**
-     * The lowest throughput, in bytes per second, from which a new rate limit is calculated. After
-     * a slow call, the limit drops to a fraction of the throughput of large messages. Without this
-     * floor, one slow call during light traffic would set a very low limit.
+     * The lowest throughput from which a new rate limit is calculated. After a slow call, the limit
+     * drops to a fraction of the measured throughput of large messages. Without this minimum, one
+     * slow call during light traffic would set a very low limit.
      */
     private static final double BYTES_PER_SECOND_TO_CUT_MIN = 32 << 20;
 
@@ -40,7 +40,7 @@ final class TenantThrottle {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long DOUBLING_NANOS = 10 * SECOND;
 
-    /** The longest that a tenant's earlier large messages may delay its next large call. */
+    /** The longest throttling delay that a tenant can accumulate by transferring large messages. */
     private static final long DEBT_NANOS_MAX = 10 * SECOND;
 
     /**
@@ -65,8 +65,9 @@ final class TenantThrottle {
     private long cutAt;
 
     /**
-     * The time at which the last large message of any tenant becomes one second old. If a slow call
-     * started before this time, the throttle blames large messages and lowers the rate limit.
+     * The time until which slow calls are blamed on large messages: one second after the latest
+     * large message of any tenant. A slow call can lower the rate limit only if the call started
+     * before this time.
      */
     private long largeUntil;
 
@@ -196,9 +197,9 @@ final class TenantThrottle {
             long nanos = now() - startedAt;
             boolean isBesideLarge = startedAt < largeUntil;
             double excess = nanos / Math.max((double) SLOW_NANOS_MIN, SLOW_FACTOR * usualNanos);
-            // Update this tenant's usual latency, which is the baseline for detecting slow calls.
-            // Skip the update if other tenants' large messages might have delayed the call, unless
-            // the rate limit is already near its minimum.
+            // Update this tenant's usual latency, the baseline for detecting slow calls. Skip the
+            // update if other tenants' large messages may have delayed this call. But once the rate
+            // limit is near its minimum, more throttling cannot help, so count every call.
             if (!isBesideLarge || rate() < 2 * BYTES_PER_SECOND_MIN)
                 usualNanos += (nanos - usualNanos) / 32;
             // Calls that began before the rate limit was last lowered say nothing about the new

@@ -46,9 +46,9 @@ final class TxnPlan {
             new IdentityHashMap<>();
 
     /**
-     * The number of transaction steps that the plan can still copy. If more copies are needed, the
-     * transaction is rejected as too large. The plan copies steps when it moves a nested condition
-     * to the front, because both branches then need the steps around that condition.
+     * How many more transaction steps may be copied before the transaction is rejected as too
+     * large. When a nested condition moves to the front, the steps before and after it are copied
+     * into both of its branches.
      */
     private long copiesLeft = Limits.TXN_TOTAL_MAX;
 

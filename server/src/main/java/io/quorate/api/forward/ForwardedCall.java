@@ -34,11 +34,14 @@ import java.util.function.Supplier;
  * unchanged. Reads from each side only as fast as the other side accepts messages. Runs on the
  * event loop.
  *
- * <p>Relayed responses count toward this node's memory limit for responses that clients have not
- * read yet. When that memory is short, a unary call waits for room before it fetches a large
- * response from the leader. A read-only stream cannot save memory by waiting, because the leader
- * sends up to a full flow-control window in advance. So this node ends such a stream, and the
- * client resumes it.
+ * <p>This node limits its memory for responses that clients have not read yet, and relayed
+ * responses count toward that limit. When that memory is short:
+ *
+ * <ul>
+ *   <li>A unary call waits for free memory before it fetches a large response from the leader.
+ *   <li>A read-only stream is ended, and the client resumes it. Waiting would save no memory,
+ *       because the leader sends up to a full flow-control window in advance.
+ * </ul>
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
@@ -46,8 +49,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     private static final long CONNECT_MILLIS_MAX = 1_000;
 
     /**
-     * How long the client of a read-only stream can safely pause reading. After a longer pause,
-     * this node ends the stream if the node's memory for unread responses is full.
+     * How long the client of a read-only stream may stop reading responses. After this time, the
+     * stream is ended if this node's memory for unread responses is full.
      */
     private static final long STALL_MILLIS_MAX = 500;
 
@@ -145,8 +148,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * Makes this call replace a "not leader" redirect from the target with a "no leader" error,
-     * which every client retries. Such redirects are common while replicas move between members.
+     * Hides the target's "not leader" redirects from the client. The client gets a "no leader"
+     * error instead, which every client retries. Redirects are common while replicas move between
+     * members.
      */
     void hideRedirects() {
         hidesRedirects = true;
@@ -167,14 +171,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         isOpen = false;
         isCancelled = true;
         leader.cancel(why, null);
-        // Drain the responses: on a closed connection, canceling does not free their buffers.
+        // Request all remaining responses, so that gRPC frees their buffers. If the connection is
+        // already closed, canceling the call does not free them.
         leader.request(Integer.MAX_VALUE);
     }
 
     /**
      * Stops forwarding a stream, and ends it with the error {@code why}. A read-only stream ends at
-     * once. A stream that can write ends only after the leader has answered all forwarded requests,
-     * because the client will assume that its unanswered requests had no effect.
+     * once. A stream that can write first waits for the leader to answer all forwarded requests.
+     * This is necessary because the error tells the client that its unanswered requests had no
+     * effect.
      */
     void endEarly(Failure why) {
         if (isRead && !isCancelled) {
@@ -327,9 +333,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /**
      * The error for a forwarded call that the leader has not answered.
      *
-     * <p>A stream of writes that has reached the leader ends with a plain gRPC status, without
-     * Quorate's error details. The client would take those details to mean that its unanswered
-     * writes had no effect, but the leader might have applied them.
+     * <p>If the call is a stream of writes and has reached the leader, the leader may have applied
+     * the unanswered writes. The error is then a plain gRPC status. It must not carry Quorate's
+     * error details, because the client would conclude from them that those writes had no effect.
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
@@ -358,7 +364,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
             requestFromClient();
         }
 
-        /** If the leader's host name cannot be resolved, gRPC may call this off the event loop. */
+        /**
+         * Switches to the event loop if necessary. gRPC may call this method on another thread if
+         * the leader's host name cannot be resolved.
+         */
         @Override
         public void onClose(Status status, Metadata trailers) {
             if (loop.inEventLoop()) ended(status, trailers);

@@ -51,7 +51,7 @@ public final class Forwarder {
     private static final Set<Metadata.Key<?>> FOR_REPLICAS =
             Set.of(KeyspaceHeader.KEY, NEEDS_LEADER);
 
-    /** How often to check whether a repeatable call is waiting for a node that is down. */
+    /** How often {@code checkRoutes} looks for forwarded calls whose target node is down. */
     private static final long ROUTE_CHECK_MILLIS = 250;
 
     private final ForwardingChannels channels;
@@ -59,7 +59,7 @@ public final class Forwarder {
     private final NodeId self;
     private final Predicate<CallRoute.Replica<?, ?>> isStale;
 
-    /** The forwarded streams that are open, so that a shutdown can end them in order. */
+    /** The open forwarded streams, kept so that a shutdown can end them gracefully. */
     private final Map<ForwardedCall<?, ?>, CallRoute<?, ?>> streams = new LinkedHashMap<>();
 
     /**

@@ -25,7 +25,7 @@ public final class LargeResponseHeader {
 
     private LargeResponseHeader() {}
 
-    /** The headers to send before a response. They are empty unless it is large. */
+    /** Returns the size header for a large response, and no headers for any other response. */
     public static Metadata of(MessageLite response) {
         var headers = new Metadata();
         int bytes = response.getSerializedSize();

@@ -47,7 +47,10 @@ public record KeyspaceResolver(
     private static final int NONE = 0;
 
     public interface KeyspaceReader {
-        /** Called when the state is as current as requested, and the keyspace exists in it. */
+        /**
+         * Called once {@code state} is fresh enough for the read's consistency level, and contains
+         * the keyspace.
+         */
         void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
     }
 
@@ -60,7 +63,10 @@ public record KeyspaceResolver(
                 directory);
     }
 
-    /** The id of the keyspace with this name, if its keys are in this group's applied state. */
+    /**
+     * Looks up a keyspace's id by name, in the state that this node has applied. Empty if the
+     * keyspace is unknown here, or is stored in another consensus group.
+     */
     public Optional<Integer> find(String name) {
         boolean isDefault = name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
         if (!isDefault) return applied.apply(name).map(Keyspace::id);
@@ -71,7 +77,7 @@ public record KeyspaceResolver(
      * The revision at which the named keyspace was created. An earlier revision could belong to a
      * deleted keyspace of the same name.
      *
-     * <p>That can happen only in the metadata group (group 1), where many keyspaces share one
+     * <p>That risk exists only in the metadata group (group 1), where many keyspaces share one
      * revision counter. In any other group, this method returns 0.
      */
     public long createdRevision(String name) {
@@ -80,20 +86,22 @@ public record KeyspaceResolver(
     }
 
     /**
-     * Whether {@code revision} could belong to a deleted keyspace that had the same name as the
-     * current keyspace.
+     * Whether {@code revision} could belong to a deleted keyspace that had the same name.
      *
-     * <p>A deletion records a "revision mark" for the name: an upper bound on the deleted
-     * keyspace's revisions. Deletions before cluster version 10 recorded no mark.
+     * <p>Deleting a keyspace records a "revision mark" for its name. No revision of the deleted
+     * keyspace is above that mark. Deletions before cluster version 10 recorded no mark, so this
+     * method can miss them.
      */
     public boolean mayBeOfDeleted(KeyValueMachine state, String name, long revision) {
         return revision < createdRevision(name) && revision <= state.revisionMarks().of(name);
     }
 
     /**
-     * Looks up the id of the keyspace that a write's fencing token names, which is the keyspace of
-     * the token's lock. That keyspace must be in the same consensus group as the write. Throws a
-     * gRPC error if the keyspace is, or might be, in another group.
+     * Looks up the id of the keyspace that a write's fencing token names. That keyspace holds the
+     * lock.
+     *
+     * <p>The lock and the write must be in the same consensus group. Throws a gRPC error if the
+     * lock's keyspace is, or might be, in another group.
      *
      * <p>If the keyspace is known not to exist, returns an unused id. The state machine then
      * rejects the token as stale.
@@ -248,7 +256,9 @@ public record KeyspaceResolver(
         mailbox.accept(request.apply(callback));
     }
 
-    /** Reads in the keyspace with this id. Refuses the read if that keyspace was deleted. */
+    /**
+     * Serves a read from the keyspace with this id. Refuses the read if that keyspace was deleted.
+     */
     void readIn(
             ReadLevel level,
             int keyspace,

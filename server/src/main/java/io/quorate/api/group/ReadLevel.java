@@ -163,8 +163,8 @@ public sealed interface ReadLevel {
         @Override
         public ReplicaInput.Request read(ReadCallback callback) {
             if (token.isNew()) return EVENTUAL.read(callback);
-            // The keyspace may have been deleted and recreated without this node
-            // knowing. A linearizable read makes the node catch up.
+            // The session may have used a newer keyspace of the same name, which this node does not
+            // know yet. A linearizable read makes the node catch up.
             if (mayBeRecreated) return LINEARIZABLE.read(callback);
             Floor floor = token.requiredFloor(guarantees);
             return new ReplicaInput.ReadSession(floor, waitNanosMax, new NoStateGuard(callback));

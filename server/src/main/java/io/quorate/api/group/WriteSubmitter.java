@@ -76,7 +76,7 @@ public record WriteSubmitter(
         serve(command, responses, (_, position) -> response.apply(headers.ofChange(position)));
     }
 
-    /** Posts a command and responds to the call. Throws a gRPC error if the command is invalid. */
+    /** Submits a command and responds to the call. Throws a gRPC error for an invalid command. */
     public <T> void command(
             Permit permit,
             Command command,
@@ -86,7 +86,7 @@ public record WriteSubmitter(
     }
 
     /**
-     * Posts a command to the replica, and responds to the call with the command's outcome. Before
+     * Submits a command to the replica, and responds to the call with the command's outcome. Before
      * the response is built, {@code validate} can replace the outcome with a rejection.
      */
     public <T> void command(

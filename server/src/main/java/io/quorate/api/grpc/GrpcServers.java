@@ -235,7 +235,7 @@ public final class GrpcServers {
         clients.start();
     }
 
-    /** Listens for peers alone. Throws if the address cannot be bound. */
+    /** Opens the peer port, but not the client port. Throws if the address cannot be bound. */
     public void startForPeers() throws IOException {
         peers.start();
     }

@@ -47,8 +47,8 @@ final class Exchange {
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /**
-     * How long a client may safely leave a response unread. A client that takes longer is
-     * disconnected if the node reaches its memory limit for unread responses.
+     * How long a client may leave a response unread. After this time, the node disconnects the
+     * client, but only if the node has reached its memory limit for unread responses.
      */
     private static final long UNREAD_SECONDS_MAX = 10;
 
@@ -96,9 +96,9 @@ final class Exchange {
     /**
      * Translates an HTTP request into an API call, and starts the call.
      *
-     * @param body the request's body. The caller has already counted its size against the node's
-     *     memory limit for requests. This class releases those bytes once the parsed request is
-     *     counted in their place
+     * @param body the request's body. The caller has reserved its size in the node's memory budget
+     *     for requests. This class releases that memory once the API call has made its own
+     *     reservation
      * @param connection the addresses and the certificate of the client
      */
     void call(HttpRequest request, ByteString body, Attributes connection) {
@@ -156,7 +156,7 @@ final class Exchange {
         private Optional<LocalCall<?, A>> call = Optional.empty();
         private Optional<Status> end = Optional.empty();
 
-        /** Whether writing of the first response in {@code unwritten} has begun. */
+        /** Whether the response at the head of {@code unwritten} has started to be written. */
         private boolean isFirstTaken;
 
         OpenCall(HttpApi.Responder<A> responder) {

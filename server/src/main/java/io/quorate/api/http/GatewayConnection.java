@@ -39,7 +39,10 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final long IDLE_SECONDS = 60;
 
-    /** How long a stopping node keeps idle connections, to answer late requests with an error. */
+    /**
+     * The idle timeout while the node is stopping. A request that arrives within this time gets an
+     * error response instead of a closed connection.
+     */
     private static final long STOPPING_IDLE_SECONDS = 1;
 
     private static final int PIECE_BYTES = 1 << 10;

@@ -101,7 +101,10 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         return server.writeAndFlush(frame.stream(stream));
     }
 
-    /** Resets the client's stream. If the trailers have arrived, waits until they are written. */
+    /**
+     * Resets the client's stream. If the server has already sent its trailers, the reset waits
+     * until they have been written to the client.
+     */
     private void reset(long errorCode) {
         trailers.orElseGet(client::newSucceededFuture)
                 .addListener(_ -> {

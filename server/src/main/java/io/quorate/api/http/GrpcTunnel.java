@@ -63,7 +63,10 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         var _ = client.close();
     }
 
-    /** Opens a tunnel stream for one gRPC call. Returns the handler for the client's stream. */
+    /**
+     * Opens a stream through the tunnel for one gRPC call. Returns a handler that relays between
+     * the new stream and {@code ofClient}, the remote client's HTTP/2 stream.
+     */
     GrpcRelay relay(Channel ofClient) {
         Http2FrameStream stream = frames.newStream();
         var relay = new GrpcRelay(ofClient, client, stream);
@@ -77,7 +80,10 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         promise.trySuccess();
     }
 
-    /** Delivers bytes in a later event loop task, as the gRPC server is still in its write call. */
+    /**
+     * Delivers the gRPC server's output to the tunnel's client. Does so in a later event loop task,
+     * because the server is still inside its write call.
+     */
     @Override
     public void flush(ChannelHandlerContext context) {
         if (!fromServer.isEmpty()) context.executor().execute(this::deliver);
@@ -89,7 +95,10 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         streams.values().removeIf(GrpcRelay::isClosed);
     }
 
-    /** Defers a close by the gRPC server, whose last response may not have been relayed yet. */
+    /**
+     * Called when the gRPC server closes the connection. The close is deferred to a later event
+     * loop task, so that the server's last response can be relayed first.
+     */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         context.channel().closeFuture().addListener(_ -> promise.trySuccess());

@@ -16,7 +16,10 @@ interface HttpApi {
 
     record Call<Q, A extends Message>(LocalClient.Request<Q, A> request, Responder<A> responder) {}
 
-    /** Writes a gRPC call's results as the HTTP response. If the call fails, the response ends. */
+    /**
+     * Writes a gRPC call's results as the HTTP response. If the call fails, {@code fail} writes the
+     * last part of the HTTP response.
+     */
     interface Responder<A> {
 
         /**
@@ -46,9 +49,9 @@ interface HttpApi {
      * Reads an HTTP header, to be copied into gRPC metadata. Throws unless the value is printable
      * ASCII.
      *
-     * <p>A very long value is truncated to fit into the metadata. The truncated value is still one
-     * byte too long for an authorization header, so that authentication refuses it and logs a bad
-     * credential.
+     * <p>A very long value is truncated to fit into the metadata. It is cut to one byte more than
+     * the longest valid authorization header. So an oversized credential stays oversized, and
+     * authentication refuses and logs it.
      */
     static Optional<String> header(HttpRequest request, String name) {
         return Optional.ofNullable(request.headers().get(name)).map(value -> checked(name, value));
@@ -76,6 +79,6 @@ interface HttpApi {
      */
     Call<?, ?> translate(HttpRequest request, ByteString body);
 
-    /** Writes the error response to an HTTP request refused before any service was called. */
+    /** Writes the error response for an HTTP request that was refused before any gRPC call. */
     void refuse(HttpRefusal why, ResponseWriter out);
 }

@@ -88,7 +88,10 @@ public final class HttpGateway {
     private final EtcdJsonApi etcd;
     private final GatewaySlots slots;
 
-    /** The connections not handed to the gRPC server, which this gateway must close itself. */
+    /**
+     * The connections that this gateway must close itself. A connection leaves this set when it is
+     * handed to the gRPC server.
+     */
     private final ChannelGroup connections;
 
     /**
@@ -113,7 +116,10 @@ public final class HttpGateway {
         this.connections = new DefaultChannelGroup(client.loop());
     }
 
-    /** The handler for a new connection. Add it last: only gRPC's own handler may follow it. */
+    /**
+     * Creates the handler for a new connection. Add it after all other handlers of this server. It
+     * expects the only handler behind it in the Netty pipeline to be the one that gRPC installs.
+     */
     public ChannelHandler newHandler() {
         return new ProtocolSwitch();
     }

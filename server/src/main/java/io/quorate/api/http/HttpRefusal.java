@@ -3,7 +3,7 @@ package io.quorate.api.http;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** Rejects an HTTP request before it becomes a gRPC call, so nothing was done. */
+/** Rejects an HTTP request before it becomes a gRPC call. The request has had no effect. */
 final class HttpRefusal extends RuntimeException {
 
     private static final long serialVersionUID = 1;

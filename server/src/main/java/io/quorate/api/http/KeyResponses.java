@@ -224,7 +224,10 @@ final class KeyResponses {
         done(done, done.getHeader(), out);
     }
 
-    /** Responds to a conditional write: as to a plain write if the condition held, else 412. */
+    /**
+     * Responds to a conditional write. If the condition held, the response is the same as for a
+     * plain put or delete. Otherwise the status is 412 (Precondition Failed).
+     */
     private static void conditional(TxnResponse txn, ResponseWriter out) {
         ResponseHeader header = txn.getHeader();
         if (!txn.getResult().getSucceeded()) {

@@ -17,8 +17,8 @@ final class Uploads {
     }
 
     /**
-     * Adds {@code more} bytes to the count of arriving request bodies, and returns whether the
-     * memory limits still hold. The bytes are counted even if a limit is exceeded.
+     * Adds {@code more} bytes to the count of arriving request bodies. Returns false if that
+     * exceeds the upload limit or the limit on request memory. The bytes are counted either way.
      */
     boolean add(long more) {
         bytes += more;

@@ -179,7 +179,7 @@ public final class Inspection {
         return report.setWouldStart(report.getObstaclesCount() == 0).build();
     }
 
-    /** The report for {@code kvctl doctor --inspected}. */
+    /** The report as text, in the format that {@code kvctl doctor --inspected FILE} reads. */
     public String text() {
         return DirectoryReportText.format(report());
     }

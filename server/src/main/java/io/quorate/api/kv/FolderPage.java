@@ -20,8 +20,8 @@ import java.util.function.Function;
 final class FolderPage {
 
     /**
-     * The most entries on a page. An entry is a key or a folder (a common key prefix), and skipping
-     * a folder's keys costs one seek in the store.
+     * The most entries on a page. An entry is a key or a folder (a common key prefix). Each folder
+     * costs one seek in the store, so this also limits the seeks per page.
      */
     private static final int NAMES_MAX = 4_096;
 

@@ -133,9 +133,8 @@ final class MultiTxnParts {
     }
 
     /**
-     * The name of a keyspace in the consensus group that coordinates the transaction, which is the
-     * lowest-numbered group involved. If the request uses several keyspaces in that group, returns
-     * the first.
+     * The name of the request's first keyspace in the coordinating group. Of the consensus groups
+     * that the transaction involves, the lowest-numbered one coordinates it.
      */
     String firstKeyspace() {
         return MultiTxns.keyspace(request.getParts(pieces.getFirst().position()));
@@ -203,7 +202,10 @@ final class MultiTxnParts {
         return Optional.empty();
     }
 
-    /** Builds the response from an outcome, which must fit this request ({@link #matches}). */
+    /**
+     * Builds the client's response from the outcome of running the transaction: either a commit or
+     * a failed compare. The caller must pass an outcome for which {@link #matches} returns true.
+     */
     MultiTxnResponse response(
             Outcome outcome,
             ReplicaPosition position,

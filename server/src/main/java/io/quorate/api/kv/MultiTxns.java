@@ -125,9 +125,10 @@ public record MultiTxns(
     /**
      * Finds a keyspace's group and id; empty if the keyspace does not exist.
      *
-     * <p>A keyspace that has its own consensus group counts as existing only if {@code directory}
-     * lists it. This node's replica of the metadata group is not trusted for such a keyspace: while
-     * that replica replays its log after a restart, it can still list deleted keyspaces.
+     * <p>Looks in {@code directory} first, and then in {@code first}, this node's replica of the
+     * metadata group (group 1). That replica is trusted only for keyspaces that group 1 itself
+     * stores. It can be stale: while it replays its log after a restart, it can still list deleted
+     * keyspaces of other groups.
      */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
@@ -162,9 +163,8 @@ public record MultiTxns(
                         KvRequests.numbered(command, request.getContext()),
                         parts::matches,
                         (outcome, position) -> parts.response(outcome, position, headers, session));
-        // A transaction across keyspaces needs two-phase commit, so wrap the write with txns.begin
-        // before posting it. The client then gets its response only when the whole transaction has
-        // ended.
+        // This write only starts the two-phase commit. The call to txns.begin() wraps the write, so
+        // that the response to the client is delayed until the whole transaction has ended.
         ReplicaInput.Write input = group.writes().toInput(permit, write, responses);
         group.mailbox().post(txns.begin(group.failures().group(), input));
     }

@@ -36,9 +36,9 @@ public final class PipelineFailures {
     }
 
     /**
-     * Whether this failure of one operation ends the whole stream of batches. True if a retry of
-     * the operation could succeed. Ending the stream preserves the order of operations: later
-     * operations cannot take effect before the client's retry.
+     * Whether one operation's failure ends the whole stream of batches. The stream ends if a retry
+     * of the operation could succeed. If the stream went on, later operations could take effect
+     * before the client's retry, and so out of order.
      */
     static boolean endsStream(Failure failure) {
         return switch (failure) {

@@ -81,7 +81,9 @@ abstract sealed class PipelineStep
         }
     }
 
-    /** Passes the operation to the replica. The step may be done before this returns. */
+    /**
+     * Passes the operation to the replica. The operation can complete before this method returns.
+     */
     abstract void begin();
 
     /** Whether the result may take megabytes. The size is known only when the step is done. */
@@ -158,7 +160,7 @@ abstract sealed class PipelineStep
             this.operation = operation;
         }
 
-        /** Looks up the keyspace with a linearizable read, once. */
+        /** Looks up the keyspace with a linearizable read. Repeated calls do nothing. */
         @Override
         void begin() {
             if (isStarted) return;

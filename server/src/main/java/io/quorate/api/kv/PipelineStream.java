@@ -37,15 +37,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /**
      * The lower limit that replaces {@link #PENDING_BYTES_MAX} once the node's memory for requests
-     * is more than half full. It slows down clients that stream batches before other calls fail for
+     * is more than half full. Slowing down the pipelines early keeps other calls from failing for
      * lack of memory.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /**
      * The limit on the bytes of results that the client has not read yet. At the limit, further
-     * gets wait. The limit is small because this call can share one gRPC stream with the client's
-     * calls to other consensus groups, and a large backlog would delay those calls.
+     * gets wait. The limit is small because a client can multiplex its pipelines to several
+     * consensus groups over one gRPC stream. A large backlog in one pipeline would delay the
+     * others.
      */
     private static final int RESULT_BYTES_MAX = 512 << 10;
 
@@ -86,10 +87,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
-     * The started gets whose reads can be postponed while memory for results is short. These gets
-     * read their keys in request order, because results are sent in that order. If a later get read
-     * first, its result could take the memory that an earlier get needs, and neither result could
-     * be sent.
+     * The started gets that may have to wait for memory for their results.
+     *
+     * <p>These gets read their keys in request order, to avoid a deadlock. Results are sent in
+     * request order. If a later get read first, its result could take the memory that an earlier
+     * get needs, and then neither result could be sent.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -98,7 +100,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private long nextIndex;
 
-    /** The index of the last operation that is still allowed to take effect. */
+    /**
+     * If the stream is ending because an operation failed, the index of that operation. Later
+     * writes must not be appended to the log.
+     */
     private long lastIndex = Long.MAX_VALUE;
 
     private int reads;
@@ -171,8 +176,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Called when the client has cancelled the call or disconnected. For a cancelled call, gRPC
-     * runs the cancel handler as well as this method.
+     * Called when the client has cancelled the call or disconnected. On a cancellation, gRPC also
+     * runs the cancel handler, so {@code close} is called twice.
      */
     @Override
     public void onError(Throwable gone) {
@@ -295,11 +300,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Reads a get's key, now or later. Called once the replica is fresh enough for the get's
-     * consistency level.
+     * Called once the replica is fresh enough for this get's consistency level. Reads the key now,
+     * or postpones the read.
      *
-     * <p>A bounded-staleness get or a get at a past revision reads at once. All other gets wait
-     * until there is memory for their result. The waiting gets read in request order, so that a
+     * <p>A bounded-staleness get, or a get at a past revision, is never postponed. Any other get
+     * waits until there is memory for its result. Postponed gets run in request order, so that a
      * later get never sees older data than an earlier get.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
@@ -358,8 +363,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Whether a write in progress is still allowed to be appended to the log. False once the stream
-     * is closed, or once an earlier operation has ended the stream.
+     * Whether a started write may still be appended to the log. False if the stream is closed, or
+     * if the stream is ending because an earlier operation failed.
      */
     boolean mayBeDone(PipelineStep write) {
         return !isClosed && write.index <= lastIndex;

@@ -110,11 +110,13 @@ final class PipelineWrite<T> extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * Reports a write that the state machine rejected. Normally the stream continues, and the error
-     * tells the client not to retry: a retry would be applied after the stream's later operations.
+     * Sends the client an error for a write that the state machine rejected. Normally the stream
+     * stays open. The error is then marked as not retryable, because a retry would be applied out
+     * of order, after the stream's later operations.
      *
-     * <p>One rejection ends the stream instead: the client asked for its exactly-once writes to be
-     * applied in order, and an earlier write is missing.
+     * <p>The stream ends only if the write was rejected for a gap in the sequence numbers. That
+     * happens when the client has asked for its exactly-once writes to be applied in order, and an
+     * earlier write is missing.
      */
     private void refused(Rejection rejection, ReplicaPosition position) {
         StatusRuntimeException why = stream.group.writes().refusal(rejection, position);

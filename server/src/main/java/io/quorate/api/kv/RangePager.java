@@ -55,8 +55,8 @@ final class RangePager {
     private static final long IDLE_SECONDS_MAX = 10;
 
     /**
-     * The most range reads with a sort order that a node keeps open at once. Each holds megabytes
-     * of results until its client reads them.
+     * How many sorted range reads a node may have open at once. Each holds megabytes of results
+     * until its client reads them.
      */
     private static final int SORTS_MAX = 4;
 
@@ -92,7 +92,10 @@ final class RangePager {
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
-    /** Where a new cursor starts: the first unsent key; for a sorted read, the range start. */
+    /**
+     * The key at which a new cursor starts: the first key not yet sent. A sorted read always uses
+     * the start of the range.
+     */
     private Bytes next;
 
     private long left;
@@ -139,8 +142,8 @@ final class RangePager {
     }
 
     /**
-     * Checks the permissions for a read at a past revision. Also refuses the read if the revision
-     * may date from an earlier keyspace that had the same name and was deleted.
+     * Checks the permissions for a read at a past revision. If the keyspace was deleted and
+     * recreated under the same name, also refuses a revision that may belong to the old keyspace.
      */
     private record SameKeyspaceGuard(
             ReadGuard rights, KeyspaceResolver names, String name, long revision)
@@ -364,8 +367,8 @@ final class RangePager {
     }
 
     /**
-     * The store snapshot from which pages are read, with the response header that fixes the read's
-     * revision. Used by one thread at a time.
+     * The store snapshot from which pages are read. {@code header} is the response header, which
+     * holds the revision of the read. Used by one thread at a time.
      */
     private final class Source {
 

@@ -37,7 +37,10 @@ final class RangeSelection {
                 filter, order, limit, isWhole ? Retained.WHOLE : Retained.WITHOUT_VALUE, isWanted);
     }
 
-    /** A filter from a request's revision bounds; 0 means none. Throws a gRPC error if invalid. */
+    /**
+     * Builds a filter from a request's revision bounds. A bound of 0 means unbounded. Throws a gRPC
+     * error if a bound is invalid.
+     */
     static Filter filter(long minMod, long maxMod, long minCreate, long maxCreate) {
         return new Filter(
                 bound(minMod, 0),

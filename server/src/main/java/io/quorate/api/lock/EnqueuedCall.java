@@ -22,8 +22,9 @@ final class EnqueuedCall {
     private EnqueuedCall() {}
 
     /**
-     * Returns an observer that fails the lock call with the error that it receives. If the client
-     * might still be in the lock's queue, the observer adds that warning to the error message.
+     * Returns an observer that passes an error on to {@code call}. If the client might still be in
+     * the lock's queue, the observer says so in the error message, and marks the outcome as
+     * unknown.
      */
     static StreamObserver<?> of(StreamObserver<?> call) {
         return Observers.ofFailure(

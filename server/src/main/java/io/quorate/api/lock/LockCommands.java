@@ -83,9 +83,9 @@ final class LockCommands {
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         OptionalLong lease = LockQueue.lease(place.key());
         // Delete the key only if it is a real queue entry: its name contains a lease id, and the
-        // key is attached to that lease. If the name has no lease id, make the transaction fail
-        // with two contradictory compares: the create revision must be 0, and must also equal the
-        // fencing token's revision, which is at least 1.
+        // key is attached to that lease. If the name has no lease id, force the transaction to fail
+        // with two compares that contradict each other. One requires create revision 0. The other
+        // requires the fencing token's create revision, which is at least 1.
         Compare isEntry = lease.isPresent() ? attached(key, lease.getAsLong()) : created(key, 0);
         var compares = new ArrayList<>(List.of(created(key, place.createRevision()), isEntry));
         if (modRevision != 0) compares.add(equal(key, Compare.Field.MOD_REVISION, modRevision));
@@ -121,10 +121,12 @@ final class LockCommands {
     }
 
     /**
-     * Converts the outcome of a {@link #proclaim} command, which changes an election leader's
-     * value. A failed transaction becomes a "stale fencing token" error, and any other outcome is
-     * returned unchanged. The transaction fails if the leader's key is no longer attached to the
-     * leader's lease, which counts as leaving the election.
+     * Turns a failed {@link #proclaim} transaction into a "stale fencing token" error, and returns
+     * any other outcome unchanged.
+     *
+     * <p>A proclaim changes the value of an election leader's key. It fails if that key is no
+     * longer attached to the leader's lease, because the leader then counts as having left the
+     * election.
      */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS

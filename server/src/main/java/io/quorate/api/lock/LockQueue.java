@@ -33,7 +33,7 @@ record LockQueue(int keyspace, Bytes name) {
     private static final byte SLASH = '/';
     private static final int DIGITS_MAX = 2 * Long.BYTES;
 
-    /** The longest lock name, in bytes, for which NAME/LEASE fits the size limit of a key. */
+    /** The longest lock name, in bytes. A queue entry's key also needs a slash and a lease id. */
     private static final int NAME_BYTES_MAX = Limits.KEY_BYTES_MAX - 1 - DIGITS_MAX;
 
     private static final int PAGE_KEYS = 1_000;
@@ -51,8 +51,8 @@ record LockQueue(int keyspace, Bytes name) {
     }
 
     /**
-     * The queue of the named lock in the default keyspace; call {@link #in} once the request's
-     * keyspace is known. Throws a gRPC error if the name is invalid.
+     * The queue of the named lock, in the default keyspace. Once the request's keyspace is known,
+     * use the method {@link #in} to switch to it. Throws a gRPC error if the name is invalid.
      */
     static LockQueue of(ByteString name) {
         if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
@@ -75,7 +75,10 @@ record LockQueue(int keyspace, Bytes name) {
         return KeySpan.ofRange(keyspace, start(), end());
     }
 
-    /** The key range of this lock's queue in keyspace {@code other}, to check read permission. */
+    /**
+     * The queue's key range, in the keyspace whose id is {@code other}. The check of a reader's
+     * permission calls this method, and passes the id of the keyspace being read.
+     */
     Keys keysIn(int other) {
         return new Keys.Range(other, start(), end());
     }
@@ -118,7 +121,7 @@ record LockQueue(int keyspace, Bytes name) {
         return lease != 0 && live.key().equals(key(lease));
     }
 
-    /** Whether a lock waiter's key is still attached to the lease whose id ends the key's name. */
+    /** Whether the queue entry NAME/LEASE is still attached to the lease LEASE. */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }

@@ -31,7 +31,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
             return true;
         }
 
-        /** A matching change was made. */
+        /** Called when a watched key has changed, and {@link #matches} is true for the change. */
         void changed();
 
         /**

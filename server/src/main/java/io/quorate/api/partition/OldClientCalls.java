@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 final class OldClientCalls {
 
     /**
-     * The delay between retries of a get while the replica still reports revision 0. Clients of
-     * release 0.4.0 or older would take that revision to mean that the whole keyspace is empty.
+     * The delay between retries of a get that returns revision 0. The get is retried because an old
+     * client would conclude from revision 0 that the whole keyspace is empty.
      */
     private static final long RETRY_MILLIS = 25;
 

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * 0.4.0 server does.
  *
  * <p>The workaround applies only to requests that go to group 1 (the metadata group) and have no
- * {@code context} field. These other describe requests get the true revision:
+ * {@code context} field. That excludes two kinds of request, which get the true revision:
  *
  * <ul>
  *   <li>A lookup of which group holds the keyspace. That request has a {@code context}.

@@ -34,9 +34,9 @@ final class PartRequests {
     }
 
     /**
-     * The consensus groups of the partitions to read. Omits each partition that the client wants to
-     * read at revision 0, when it was still empty. Sending that request would be wrong, because a
-     * partition takes revision 0 to mean "latest".
+     * The consensus groups of the partitions to read. Skips any partition that the client wants to
+     * read at revision 0, because a partition has no keys at that revision. Sending the request
+     * anyway would return the current keys, because revision 0 in a request means "latest".
      */
     List<GroupId> groups() {
         return keyspace.groups().stream()

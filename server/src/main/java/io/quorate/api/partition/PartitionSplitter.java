@@ -69,9 +69,9 @@ public final class PartitionSplitter implements CallSplitter {
     /**
      * How to serve one call.
      *
-     * @param chargedTo the group whose limits the call counts toward; for a split call, the group
-     *     of partition 0. Each group has a limit on memory for merging responses, and a limit on
-     *     outstanding requests to partitions
+     * @param chargedTo the group whose quota the call uses. The node limits the memory and the
+     *     outstanding requests of calls that span partitions, and each group may use only a share
+     *     of those limits. A split call uses the quota of partition 0's group
      */
     private record Plan<A>(GroupId chargedTo, Consumer<SplitCall<A>> serve) {}
 

@@ -72,7 +72,7 @@ final class SplitCall<A> {
         return (SplitCall<R>) this;
     }
 
-    /** Sets what runs when the client can take responses again. */
+    /** Sets the action to run when the client is ready for more responses (gRPC flow control). */
     void onReady(Runnable action) {
         onReady = action;
     }

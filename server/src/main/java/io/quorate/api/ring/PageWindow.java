@@ -13,12 +13,12 @@ final class PageWindow {
 
     /**
      * The limit on the estimated total size of the pages being fetched. At the limit, further page
-     * reads wait. Several replicas can each send the same page, so three times this value must fit
-     * within the node's memory limit for requests.
+     * reads wait. The estimate counts each page once, but several replicas can each send a copy. To
+     * allow for three copies, keep this below a third of the node's memory limit for requests.
      */
     static final long BYTES_MAX = 12 << 20;
 
-    /** Each page is charged at least this much, which caps the number of pages in flight. */
+    /** The lowest size estimate for a page. It limits how many pages can be fetched at once. */
     static final long PAGE_BYTES_MIN = 64 << 10;
 
     private record Waiting(long lastPageBytes, Consumer<Runnable> read) {}
@@ -39,7 +39,10 @@ final class PageWindow {
         admit();
     }
 
-    /** Records the size of a fetched page, to estimate the next page of any range read. */
+    /**
+     * Records the size of the latest fetched page. The next page of every range read is assumed to
+     * be at least this large.
+     */
     void onPage(long pageBytes) {
         latestPageBytes = pageBytes;
     }

@@ -43,9 +43,9 @@ public record RingKeyspaceService(ServedRing ring, RingResponses replies)
      * replica.
      *
      * @param keyspace supplies the keyspace's limits
-     * @param decided the replica set and quorum settings according to the cluster's metadata, if
-     *     known. A change reaches the metadata a moment before it reaches the replica, so this
-     *     value is used if it is newer than the replica's own copy
+     * @param decided the replica set and quorum settings in the cluster's metadata, if known. They
+     *     are reported instead of the local replica's settings if they are newer. That can happen
+     *     because a change reaches the metadata a moment before it reaches the replica
      */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {

@@ -157,9 +157,9 @@ final class RingRangeStream {
     }
 
     /**
-     * Keeps only the first key under each common prefix, if the range has a delimiter. With the
-     * delimiter "/", the keys "a/1" and "a/2" have the common prefix "a/". Keeps no key under a
-     * prefix that was already listed, or that sorts before the start of the range.
+     * Removes the keys that add nothing to a listing with a delimiter. With the delimiter "/", the
+     * keys "a/1" and "a/2" are listed as one result, "a/", so only "a/1" is kept. Both keys are
+     * removed if "a/" was already listed, or if "a/" sorts before the start of the range.
      */
     private List<RingReply.Item> firstOfEachFolder(List<RingReply.Item> items) {
         if (folders.isOff()) return items;

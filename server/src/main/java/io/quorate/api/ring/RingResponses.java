@@ -90,9 +90,12 @@ public record RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors
     }
 
     /**
-     * The response header for a delete. Its receipt lists the replicas that took part. For a
-     * counter or a set, the receipt's {@code values} field is 1 if part of the counter or set
-     * survived the delete, and otherwise 0.
+     * The response header for a delete. Its {@link QuorumReceipt} lists the replicas that stored
+     * the delete.
+     *
+     * <p>A delete removes only the writes that it has seen. So a concurrent increment of a counter,
+     * or a concurrent addition to a set, survives. For a counter or a set, the {@code values} field
+     * of the {@code QuorumReceipt} is 1 if any write survived at the coordinator, and otherwise 0.
      */
     ResponseHeader ofDelete(RingRequestOptions options, RingReply.Done done) {
         var receipt = receipt(done.receipt()).toBuilder();

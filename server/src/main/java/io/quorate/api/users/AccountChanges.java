@@ -37,10 +37,11 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Changes and reads users and roles, which are stored in consensus group 1. Runs on the event loop.
+ * Reads and changes the cluster's users and roles. They are stored in the metadata group (consensus
+ * group 1). Runs on the event loop.
  *
- * @param otherLeader supplies a channel to the peer port of group 1's leader; empty unless another
- *     member is the leader
+ * @param otherLeader supplies a channel to the peer port of group 1's leader. The result is present
+ *     only if another member is the leader
  */
 public record AccountChanges(
         EventLoop loop,
@@ -139,9 +140,9 @@ public record AccountChanges(
     void setPassword(
             Permit permit, String user, String password, StreamObserver<AccountsResponse> call) {
         // An etcd client adds the user root before it enables authentication. In Quorate, root
-        // already exists, so adding root only sets its password. If the client gives no password,
-        // store the NO_PASSWORD marker instead of an empty hash. For root, an empty hash means "not
-        // yet added by an etcd client".
+        // already exists, so "adding" root only sets its password. Root can be added without a
+        // password. Its hash must not be empty then, because an empty hash means "root has not been
+        // added yet". Store the NO_PASSWORD marker in that case.
         boolean addsRoot = user.equals(User.ROOT) && access.rights().first().isOpen();
         Function<String, AccountChange> change =
                 hash ->

@@ -94,7 +94,8 @@ public final class AuthService implements AuthGrpc.AsyncService {
     }
 
     private static boolean isMalformed(SignInRequest request) {
-        // To validate the user name, build a sign-out command for it, and validate that command.
+        // Limits validates whole commands. So to validate the user name, wrap the name in a
+        // sign-out command, which is never run.
         var naming = new Command.ChangeAccounts(new AccountChange.SignOut(request.getUser()));
         return Secrets.whyInvalidPassword(request.getPassword()).isPresent()
                 || Limits.whyInvalid(naming).isPresent();

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 /** Lets this member's operator inspect and reset the root user. Any thread may use it. */
 public record RootAccount(AccountChanges changes) {
 
-    /** The timeout of a reset. It is long, as the leader may have many passwords to hash first. */
+    /**
+     * The timeout for resetting root's password. It is long because the leader may have many other
+     * passwords to hash first.
+     */
     private static final long RESET_SECONDS_MAX = 20;
 
     /**

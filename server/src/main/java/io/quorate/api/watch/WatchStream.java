@@ -82,9 +82,9 @@ final class WatchStream implements WatchSink {
     }
 
     /**
-     * Builds a read that delays opening the watch until this node has caught up. For a start
-     * revision R above 1, the read waits until this node has applied revision R - 1, or has learned
-     * that R - 1 does not exist yet.
+     * Builds the read that must finish before the watch opens. The read makes this node catch up.
+     * For example, a watch from revision 10 waits until this node has applied revision 9, or has
+     * learned that revision 9 does not exist yet.
      */
     private ReplicaInput.Request opening(ReadLevel now, ReadCallback callback) {
         long from = request.getFromRevision();
@@ -107,9 +107,10 @@ final class WatchStream implements WatchSink {
         epoch = position.epoch();
         keyspaceCreated = group.names().createdRevision(request.getContext().getKeyspace());
         if (call.isCancelled()) return;
-        // Refuse a start revision that could belong to a deleted keyspace of the same name. Allow
-        // revision 1, which means "all changes of the current keyspace". Skip this check for a
-        // compacted revision, which WatchHub refuses later.
+        // A keyspace can be deleted and then created again under the same name. Refuse a start
+        // revision that could belong to the deleted keyspace. Two cases skip this check: revision
+        // 1, which means "all changes of the current keyspace", and a compacted revision, which
+        // WatchHub refuses later.
         long from = request.getFromRevision();
         boolean isOfDeleted =
                 from > 1

@@ -169,7 +169,9 @@ public final class AuditFile implements AutoCloseable {
         return wasFailing;
     }
 
-    /** Records a failed write and schedules a retry. Returns whether writes worked until now. */
+    /**
+     * Records a failed write and schedules a retry. Returns false if the previous write failed too.
+     */
     private synchronized boolean failed() {
         boolean wasFailing = isFailing;
         isFailing = true;

@@ -65,9 +65,9 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Queue<Operation> pending = new ArrayDeque<>();
 
     /**
-     * Counts the unanswered operations of a pipeline (the streaming RPC of batches) that did not
-     * fit into {@code pending}, because the audit log reached its memory limit. These operations
-     * get no audit line. Their results arrive after those of all operations in {@code pending}.
+     * The number of unanswered operations that were left out of {@code pending} because the audit
+     * log had reached its memory limit. These operations get no audit line. Their results arrive
+     * after the results of all operations in {@code pending}.
      */
     private int untracked;
 

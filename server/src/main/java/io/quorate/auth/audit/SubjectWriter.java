@@ -25,9 +25,9 @@ import java.util.Set;
 final class SubjectWriter {
 
     /**
-     * The request fields that may appear in the audit log. All other fields are left out, because a
-     * newly added field might hold a stored value or a secret. This list does not apply to the
-     * request types for which this class has special code.
+     * The request fields that may appear in the audit log. This is an allowlist, so that a newly
+     * added field cannot leak a key's value or a secret. The list does not cover the keyspace, key
+     * and range that {@code write} and {@code byFieldNames} take from a request directly.
      */
     private static final Set<String> NAMING =
             Set.of(

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Tracks one call's share of its user's limits, such as on memory and open watches. Requests arrive
- * on the event loop but responses are sent from any thread, so all state is guarded by the lock of
- * the user's {@code UserUsage}.
+ * Tracks what one call counts toward its user's limits, such as memory and open watches. Requests
+ * arrive on the event loop but responses are sent from any thread, so all state is guarded by the
+ * lock of the user's {@code UserUsage}.
  */
 public final class CallUsage {
 

@@ -12,18 +12,18 @@ public final class TokenBucket {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The longest time that a user's bucket can need to refill, which caps its negative balance.
-     * Without the cap, watches could lower the balance without limit: their responses are never
-     * delayed, and take tokens even from an empty bucket.
+     * The longest time that a user's bucket needs to refill. This caps how negative the balance can
+     * get. The cap is needed for watches: their responses are never delayed, so they keep taking
+     * tokens from an empty bucket.
      */
     private static final long USER_REFILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerToken;
 
     /**
-     * The time that an empty bucket needs to become full. The bucket stores no token count, only
-     * the time at which it will be full. Requests must wait while that time is more than {@code
-     * emptyNanos} away.
+     * The bucket counts as empty while {@code fullNanos} is more than this far in the future.
+     * Requests must wait while the bucket is empty. The bucket stores no token count, only {@code
+     * fullNanos}.
      */
     private final long emptyNanos;
 

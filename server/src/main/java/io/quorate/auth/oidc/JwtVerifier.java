@@ -41,7 +41,9 @@ public record JwtVerifier(OidcSettings settings, InstantSource clock) {
         record Valid(String name, List<String> roles, Instant expires, String keyThumbprint)
                 implements Verdict {}
 
-        /** The token is malformed, of another issuer, or not signed by the key that it names. */
+        /**
+         * The token is malformed, has the wrong issuer, or is not signed by the key that it names.
+         */
         record Forged(String why) implements Verdict {}
 
         /**

@@ -84,8 +84,9 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // Header detection picked a line that turns out to lie inside a quoted
-                    // multi-line cell. That line might be data, so refuse the file.
+                    // No row starts on the line that was taken for the header, so that line is
+                    // inside a quoted multi-line cell. It might be data rather than a header, so
+                    // refuse the file.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }

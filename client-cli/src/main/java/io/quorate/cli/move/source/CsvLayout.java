@@ -25,10 +25,11 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether the detected header might really be a data row. This is suspected if an earlier line
-     * looks like a key and a value, that is, has at least two non-blank cells. Only {@code --format
-     * csv} and {@code --format tsv} allow a file without a header, so the result is false when the
-     * format is auto-detected.
+     * Whether the detected header might really be a data row in a file without a header. True if a
+     * line above the header looks like a key-value pair: it has at least two non-blank cells.
+     *
+     * <p>Always false if the format is auto-detected, because only {@code --format csv} and {@code
+     * --format tsv} allow a file without a header.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

@@ -5,8 +5,8 @@ import java.util.Locale;
 /** The program that wrote a dump. */
 public enum DumpFormat {
     /**
-     * Detects the format: a table with a header row, or JSON from Quorate, etcd or Consul, which is
-     * recognized by its field names.
+     * Detects the format. Recognizes a table with a header row, and JSON from Quorate, etcd or
+     * Consul. The field names show which program wrote the JSON.
      */
     AUTO,
     QUORATE,

@@ -34,7 +34,10 @@ final class DumpText {
         charset = charset(magic);
     }
 
-    /** The file's format and advice for the user, if the file is in a known binary format. */
+    /**
+     * If the file is in a known but unsupported format, such as an etcd snapshot, returns the
+     * format's name and advice on how to import the data. Otherwise empty.
+     */
     Optional<String> otherFormat() {
         return UnsupportedFormat.describe(magic);
     }

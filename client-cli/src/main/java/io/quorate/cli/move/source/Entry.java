@@ -38,7 +38,7 @@ public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> si
         void accept(Entry entry) throws IOException;
     }
 
-    /** A checksum of the key and its first value. */
+    /** A checksum of the key and {@code value}. Siblings are not included. */
     public long checksum() {
         var crc = new CRC32C();
         crc.update(key.toArray());

@@ -165,7 +165,7 @@ public final class EtcdHistory implements AutoCloseable {
         return granted;
     }
 
-    /** The changes of all keys, from a revision on. */
+    /** Watches all keys, starting at {@code revision}. */
     public Events events(long revision) {
         return new Events(read(() -> etcd.watch(revision)), revision);
     }

@@ -19,8 +19,8 @@ public final class ExportMarkers {
     public static final int FORMAT = 1;
 
     /**
-     * The JSON field by which a line of an export says that the next line holds another value of
-     * the same key.
+     * The JSON field that links the export lines of a key with several values. The field is true if
+     * the next line holds another value of the same key.
      */
     public static final String MORE_VALUES = "more_values";
 

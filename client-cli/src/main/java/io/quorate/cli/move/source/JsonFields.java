@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The fields of one JSON object. A null counts as absent. Only scalar values are kept as text. */
+/**
+ * The fields of one JSON object. A field whose value is null counts as absent. Strings, numbers and
+ * booleans are kept as text. The contents of nested objects and arrays are dropped.
+ */
 public final class JsonFields {
 
     /** The most fields in one object. No supported format has this many. */
@@ -96,7 +99,10 @@ public final class JsonFields {
         throw error(shown(name) + " is not a whole number of 0 or more");
     }
 
-    /** A numeric id, as the text in which it is written; empty if it is absent or 0. */
+    /**
+     * Reads a field that holds a numeric id, and returns the id as text, exactly as written.
+     * Returns an empty string if the field is absent or 0.
+     */
     String id(String name) throws JsonParseException {
         if (!has(name) || number(name).equals("0")) return "";
         if (text(name).matches("[-+.eE\\d]{1,32}")) return text(name);
@@ -133,7 +139,9 @@ public final class JsonFields {
         return "the field '" + shortened(name) + "'";
     }
 
-    /** A name for an error message: truncated, and without control characters. */
+    /**
+     * Truncates a field name for use in an error message, and replaces control characters by '?'.
+     */
     static String shortened(String name) {
         return name.substring(0, Math.min(name.length(), NAME_CHARS_SHOWN))
                 .replaceAll("\\p{Cc}", "?");

@@ -45,7 +45,10 @@ public final class JsonInput {
         throw new JsonParseException(json, "a string has half of a surrogate pair");
     }
 
-    /** Reads the current value: the text of a string, a number or a boolean, else nothing. */
+    /**
+     * Reads the current string, number or boolean as text. Skips a null, an object or an array, and
+     * returns empty.
+     */
     static Optional<String> scalar(JsonParser json) throws IOException {
         JsonToken token = json.currentToken();
         json.skipChildren();

@@ -64,7 +64,7 @@ final class ObjectDump {
         this.sink = sink;
     }
 
-    /** Reads from the current token to the end, and returns warnings. */
+    /** Reads the dump from the JSON parser's current token on. Returns warnings for the user. */
     List<String> read() throws IOException {
         do {
             if (json.isExpectedStartArrayToken()) {
@@ -200,7 +200,10 @@ final class ObjectDump {
         }
     }
 
-    /** Parses a key of an etcd dump. A missing value is empty, since etcdctl omits empty values. */
+    /**
+     * Parses one key-value pair of an etcd dump. A missing "value" field means an empty value,
+     * because etcdctl omits empty values.
+     */
     private Entry ofEtcd(JsonFields fields) throws JsonParseException {
         fields.allowOnly(OF_ETCD);
         etcdKeys++;

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * Asks a running store for the remaining time to live (TTL) of keys that are being copied. The keys
- * are read at a past revision, but a store reports only the current state of a lease, so a key's
- * lease may have ended since. Implementations must be thread-safe.
+ * are read at a past revision, but leases can be read only as they are now. So a key's lease may
+ * already have ended. Implementations must be thread-safe.
  */
 public interface TtlLookup {
 

@@ -1,6 +1,7 @@
 /**
- * Where an import gets its keys: dump files (Quorate, etcd, Consul, Redis, CSV) and a running etcd.
- * This package must not know the command line or how keys are stored.
+ * The sources from which an import reads keys: dump files (Quorate, etcd, Consul, Redis, CSV) and a
+ * running etcd. This package must not depend on the command line, or on how the imported keys are
+ * stored.
  *
  * <p>Start reading at {@code Source}, then {@code DumpFile}.
  */

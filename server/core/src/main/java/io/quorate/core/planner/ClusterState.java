@@ -31,8 +31,8 @@ public record ClusterState(
         SortedMap<GroupId, Long> ringBytes) {
 
     /**
-     * The state of a consensus group, as reported by the group's leader. The planner decides which
-     * nodes hold this group's replicas.
+     * The state of a consensus group whose replicas the planner places, as reported by the group's
+     * leader.
      *
      * @param bytes the size of the group's store
      * @param voters the nodes that vote in the group now. While the voters are being changed, this

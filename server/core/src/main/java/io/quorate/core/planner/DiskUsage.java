@@ -31,8 +31,9 @@ public record DiskUsage(long usedBytes, long freeBytes) {
     }
 
     /**
-     * Whether this many bytes are too few to matter, compared with the free space. This lets a disk
-     * that other programs have mostly filled still hold small replicas.
+     * Whether a replica of this size is tiny compared with the free space. The planner's limits on
+     * disk usage do not apply to tiny replicas, so a disk can take them even if other programs have
+     * nearly filled it.
      */
     boolean isNegligible(long bytes) {
         return bytes < freeBytes / NEGLIGIBLE_DIVISOR;

@@ -11,7 +11,7 @@ public record FailureDomains(int zones, int hosts) implements Comparable<Failure
         return zones >= other.zones && hosts >= other.hosts;
     }
 
-    /** The best case after adding one replica: one more zone and one more host. */
+    /** The most zones and hosts that the group can span after it gains one replica. */
     FailureDomains plusOne() {
         return new FailureDomains(zones + 1, hosts + 1);
     }

@@ -52,7 +52,10 @@ record GroupReplicas(SitePlan plan, GroupId group, ReplicaSet set, List<NodeId> 
         return voters.isEmpty();
     }
 
-    /** Whether the group has a leader, and all its replicas in this site are up. */
+    /**
+     * Whether the group has a leader, and all of the group's replicas are up. Considers only the
+     * replicas in the site (data center) that is being planned.
+     */
     boolean isHealthy() {
         return plan.cluster.groups().containsKey(group)
                 && nodes.stream().allMatch(plan.cluster::isUp);

@@ -94,10 +94,11 @@ public final class MovePlanner {
     }
 
     /**
-     * Chooses which node loses its replica, in a group that has too many replicas. Learners are
-     * removed first. Among otherwise equal candidates, the leader is kept. So if the replicas' data
-     * has diverged, the operator can choose the copy that survives, by making that replica the
-     * leader.
+     * Chooses which replica to remove from a group that has too many. Learners are removed first.
+     * If the leader ties with another candidate, the other candidate is removed.
+     *
+     * <p>Keeping the leader helps when the replicas' data has diverged. The operator can then
+     * choose which copy survives, by making its replica the leader.
      */
     private NodeId leastNeeded(Replicas replicas) {
         List<NodeId> nodes = replicas.nodes();

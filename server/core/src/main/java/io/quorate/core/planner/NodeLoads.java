@@ -76,10 +76,10 @@ public final class NodeLoads {
 
     private void addRing(GroupId group, Ring ring) {
         ring.goal().replicas().forEach(node -> of(node).rings++);
-        // A move of a leaderless keyspace's replica stalls while any node that holds the keyspace
-        // is down or removed. Do not count a stalled move toward the per-node limit on concurrent
-        // moves (MOVES_MAX). Otherwise the stalled move could keep other keyspaces from replacing
-        // their replicas on the absent node.
+        // A leaderless keyspace cannot finish moving a replica while any of its nodes is down or
+        // removed. Do not count such a stalled move toward the per-node limit on concurrent moves
+        // (MOVES_MAX). If it counted, it could block the moves that other keyspaces need to replace
+        // their replicas on the missing node.
         boolean waits = ring.holders().stream().anyMatch(this::isDownOrRemoved);
         for (NodeId to : RingMove.of(ring).joining()) {
             if (waits) of(to).comingBytes += cluster.bytes(group);
@@ -163,9 +163,9 @@ public final class NodeLoads {
     }
 
     /**
-     * Why a node cannot take a replica of a leaderless keyspace; empty if it can. The limit on
-     * databases per node is not checked. The replica needs no new database, because every node
-     * already has one for each leaderless keyspace.
+     * Why a node cannot take a replica of a leaderless keyspace; empty if it can. Does not check
+     * the node's limit on stores (local databases): every node already has a store for each
+     * leaderless keyspace, so the replica needs no new one.
      *
      * @param bytes the size of the replica
      */

@@ -34,8 +34,8 @@ final class ReplicaBalancer {
     }
 
     /**
-     * Makes a group a candidate for balancing. The group must be healthy, with no move running or
-     * required.
+     * Makes a group a candidate for balancing. Call this only for a healthy group that has no
+     * replica move in progress and requires none.
      */
     void offer(GroupReplicas group) {
         movable.put(group.group(), group);
@@ -100,10 +100,10 @@ final class ReplicaBalancer {
     private void balance() {
         List<NodeId> emptiestFirst = new ArrayList<>(cluster.nodes().keySet());
         emptiestFirst.sort(Comparator.comparingInt(loads::replicas));
-        // The source nodes of moves that must wait, because the source or the target is busy. The
-        // loop fills the emptiest targets first, and later targets must not use these sources.
-        // Otherwise a fuller target could take the spare replica now, and that replica would have
-        // to move again later.
+        // If a move must wait because its source or target is busy, its source node is reserved in
+        // this set. The loop visits the emptiest targets first. Without the reservation, a fuller
+        // target later in the loop could take the replica that the emptier target is waiting for.
+        // That replica would then have to move a second time.
         Set<NodeId> promised = new TreeSet<>();
         int most = emptiestFirst.stream().mapToInt(loads::replicas).max().orElse(0);
         for (NodeId to : emptiestFirst) {
@@ -137,9 +137,9 @@ final class ReplicaBalancer {
     }
 
     /**
-     * Begins one of the offered moves: the move of the smallest replica from the source nodes that
-     * have the most replicas. Returns false if there is no offer, or if all those source nodes are
-     * busy with other moves.
+     * Picks one of the candidate moves in {@code offers}, and starts it. Only the moves from the
+     * source nodes with the most replicas qualify. Among those, picks the smallest replica whose
+     * source node is not busy with other moves. Returns false if there is no such move.
      */
     private boolean takeBest(List<WantedMove> offers, NodeId to) {
         ToIntFunction<WantedMove> ofSource = offer -> loads.replicas(offer.from().orElseThrow());

@@ -68,8 +68,8 @@ record RingReplicas(SitePlan plan, GroupId group, Ring ring) implements Replicas
     }
 
     /**
-     * Plans to add the keyspace's missing replicas. Adding a replica removes none, so the planner
-     * goes ahead during other moves, while nodes are down, and even if the operator has paused
+     * Plans to add the keyspace's missing replicas. This is safe because no replica is removed. So
+     * it is done even during other moves, while nodes are down, or while the operator has paused
      * replica moves.
      *
      * @param left the nodes that still have a replica

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Builds the plan for one site, and chooses the destination node of each move. */
+/** Plans the replica moves in one site (data center), and chooses each move's destination node. */
 final class SitePlan {
 
     static final String PAUSED = "placement is paused";
@@ -21,7 +21,7 @@ final class SitePlan {
     /** The load on each node, including the effect of the moves planned so far. */
     final NodeLoads loads;
 
-    /** The changes for all sites, with at most one for each group. */
+    /** The planned changes, at most one per group. The plans of all sites share this map. */
     private final SortedMap<GroupId, PlacementChange> changes;
 
     private final List<MovePlan.Obstacle> obstacles;
@@ -83,10 +83,10 @@ final class SitePlan {
                     "each member that can take the replica would leave the group "
                             + (isZone ? "in fewer zones" : "on fewer hosts"));
         } else {
-            // Choose the replica's new node among the candidates: the nodes that would spread the
-            // group over the most zones and hosts. A repair is urgent, so it takes any candidate
-            // that is not busy with other moves. Every other move waits until one of the candidates
-            // with the fewest replicas is free.
+            // The candidates are the nodes that would spread the group over the most zones and
+            // hosts. A repair is urgent, so it takes any candidate that is not busy with another
+            // move. Other moves accept only the candidates with the fewest replicas, and wait if
+            // those are all busy.
             FailureDomains best = cluster.domains(staying, fitting.getFirst());
             boolean isRepair = move.reason() == Reason.REPAIR;
             Optional<NodeId> free =

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The part of the cluster that is in one site (data center). The planner gives a consensus group
- * replicas in every site, but voters only in the primary site. The primary site is the one with the
- * most voters of the cluster's metadata group (group 1).
+ * The part of the cluster that is in one site (data center). Each consensus group gets replicas in
+ * every site, but only the replicas in the primary site are voters. The primary site is the site
+ * with the most voters of the cluster's metadata group (group 1).
  *
  * @param cluster the cluster with only this site's nodes
  * @param elsewhere the members in other sites
@@ -32,8 +32,8 @@ public record SiteState(ClusterState cluster, SortedSet<NodeId> elsewhere, boole
     }
 
     /**
-     * Splits the cluster into its sites. The site with the most of these {@code voters} becomes the
-     * primary site.
+     * Splits the cluster into its sites. The site that has the most nodes in {@code voters} becomes
+     * the primary site.
      */
     static List<SiteState> of(ClusterState all, Set<NodeId> voters) {
         SortedMap<String, Integer> votes = new TreeMap<>();
