@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
 import io.quorate.api.InnerCalls.InnerCall;
@@ -13,11 +12,7 @@ import io.quorate.api.MethodSpec;
 import io.quorate.api.group.ReadLevel;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.ApiError;
-import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
-import io.quorate.core.command.ClusterVersion;
-import io.quorate.etcd.EtcdElection;
-import io.quorate.etcd.EtcdLock;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.DumpKeysRequest;
@@ -30,7 +25,6 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
-import io.quorate.v1.UnlockRequest;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,16 +67,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     private final Q request;
     private final Predicate<A> goesOn;
     private final BooleanSupplier isNextLocal;
-
-    /**
-     * Whether this request is unsafe to repeat because some member might still run release 0.4.0.
-     * This applies only to requests that join or leave a lock's queue.
-     *
-     * <p>Lock calls with the same lease share one key in the queue. In 0.4.0, one call can delete
-     * that key while another call holds the lock. {@link EtcdLockWaiter} describes how later
-     * releases prevent this.
-     */
-    private final boolean mayMeetOldLockCall;
+    private final LockRetryPolicy lockPolicy;
 
     private long startNanos = System.nanoTime();
     private Optional<A> last = Optional.empty();
@@ -97,13 +82,6 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     /** Whether the last failure is transient, and the request is safe to send again. */
     private boolean mayRepeat;
 
-    /**
-     * Whether an attempt of this Lock or Campaign was cut off after it was forwarded to another
-     * member. Either contact with that member was lost, so that the outcome is unknown, or the
-     * member turned the call away, for example because it was stopping.
-     */
-    private boolean wasWaitInterrupted;
-
     RetriedRequest(
             EtcdCall call,
             MethodDescriptor<Q, A> method,
@@ -115,10 +93,7 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         this.request = request;
         this.goesOn = goesOn;
         this.isNextLocal = isNextLocal;
-        this.mayMeetOldLockCall =
-                (isForwardedLock() || isConditionalUnlock())
-                        && call.node().first().state.clusterVersion()
-                                < ClusterVersion.WITH_LOCK_TAKEOVER;
+        this.lockPolicy = new LockRetryPolicy(request, call.node().first().state.clusterVersion());
     }
 
     CompletableFuture<A> send() {
@@ -155,8 +130,8 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
     }
 
     private boolean retries() {
-        if (isConditionalUnlock() && mayMeetOldLockCall) return false;
-        if (!mayRepeat || !call.mayRetry(isQueuedForLock() ? System.nanoTime() : startNanos))
+        if (lockPolicy.forbidsRetry()) return false;
+        if (!mayRepeat || !call.mayRetry(lockPolicy.isQueued() ? System.nanoTime() : startNanos))
             return false;
         call.meter().holdAtLeast(RequestCost.bytesOf(request));
         return true;
@@ -191,28 +166,14 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
                 last.isEmpty()
                         && (isTransient(GrpcErrors.detailOf(failure))
                                 || EtcdAvailability.isTurnedAway(failure.getStatus())
-                                || waitsForMajority(failure.getStatus()));
-        wasWaitInterrupted |=
-                isForwardedLock()
-                        && (GrpcErrors.detailOf(failure).getOutcome() == OperationOutcome.UNKNOWN
-                                || EtcdAvailability.isTurnedAway(failure.getStatus()));
+                                || (lockPolicy.waitsForMajority(failure.getStatus())
+                                        && !call.client().needsLeader()));
+        lockPolicy.recordFailure(failure);
         if (!mayRepeat || !call.node().group().isExcluded()) return failure;
         // This member was removed, or has lost its disk. Instead of retrying, return the error that
         // makes the client try another member.
         mayRepeat = false;
         return EtcdAvailability.turnedAway();
-    }
-
-    /**
-     * Whether to retry a Lock or Campaign even after a "no leader" or timeout error. This applies
-     * once an earlier attempt has been cut off (see {@link #wasWaitInterrupted}). That attempt may
-     * have put a key in the lock's queue, and giving up would leave the key there.
-     */
-    private boolean waitsForMajority(Status status) {
-        return wasWaitInterrupted
-                && !mayMeetOldLockCall
-                && !call.client().needsLeader()
-                && (EtcdError.NO_LEADER.is(status) || EtcdError.TIMED_OUT.is(status));
     }
 
     private void timeOut() {
@@ -258,45 +219,9 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
         };
     }
 
-    /**
-     * Whether this request concerns a key that is already in a lock's queue. If so, the request is
-     * retried without a time limit while the cluster elects a leader. There are two cases:
-     *
-     * <ul>
-     *   <li>The request waits for the lock. In etcd, too, a client keeps waiting through an
-     *       election.
-     *   <li>The request removes the key of a failed Lock call. If the key stayed in the queue, it
-     *       would eventually hold the lock for a client that is no longer waiting.
-     * </ul>
-     */
-    private boolean isQueuedForLock() {
-        return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
-                || wasWaitInterrupted
-                || isConditionalUnlock()
-                || (request instanceof CampaignRequest campaign
-                        && campaign.getCreateRevision() != 0);
-    }
-
-    /**
-     * Whether this is a forwarded Lock or Campaign that names a lease.
-     *
-     * <p>The lease matters for retries. With a lease, a retry reuses the first attempt's entry in
-     * the lock's queue. Without one, a retry would get a new lease and a second entry, and would
-     * wait behind the first entry.
-     */
-    private boolean isForwardedLock() {
-        return (request instanceof EtcdLock.LockRequest lock && lock.getLease() != 0)
-                || (request instanceof EtcdElection.CampaignRequest campaign
-                        && campaign.getLease() != 0);
-    }
-
     private boolean isIdempotent() {
-        if (EtcdMethods.isForwardable(method)) return isForwardedLock() && !mayMeetOldLockCall;
-        return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE) || isConditionalUnlock();
-    }
-
-    private boolean isConditionalUnlock() {
-        return request instanceof UnlockRequest unlock && unlock.getModRevision() != 0;
+        if (EtcdMethods.isForwardable(method)) return lockPolicy.isRepeatableLock();
+        return EtcdMethods.spec(method).is(MethodSpec.Trait.REPEATABLE) || lockPolicy.isCleanUp();
     }
 
     /**
@@ -316,11 +241,11 @@ final class RetriedRequest<Q, A> implements LocalCall.Caller<A> {
                 && switch (detail.getReason()) {
                     case OVERLOADED ->
                             isLocal
-                                    || isConditionalUnlock()
+                                    || lockPolicy.isCleanUp()
                                     || request instanceof RangeRequest
                                     || request instanceof DumpKeysRequest
                                     || detail.getKeyLocked();
-                    case NO_SPACE -> isConditionalUnlock();
+                    case NO_SPACE -> lockPolicy.isCleanUp();
                     case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
                     default -> false;
                 };
