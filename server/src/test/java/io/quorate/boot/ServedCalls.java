@@ -23,6 +23,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -268,8 +269,11 @@ public final class ServedCalls implements AutoCloseable {
             target.headers().forEach((name, its) -> request.header("grpc-metadata-" + name, its));
         try {
             return read(path, http.send(request.build(), BodyHandlers.ofInputStream()));
-        } catch (HttpTimeoutException late) {
-            return new Reply(TIMED_OUT, "");
+        } catch (IOException | UncheckedIOException failed) {
+            // If the timeout ends a response whose headers have arrived, it is only the cause.
+            for (Throwable cause = failed; cause != null; cause = cause.getCause())
+                if (cause instanceof HttpTimeoutException) return new Reply(TIMED_OUT, "");
+            throw failed;
         }
     }
 
