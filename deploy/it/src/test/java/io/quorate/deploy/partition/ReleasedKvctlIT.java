@@ -12,6 +12,7 @@ import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.ReleasedDistribution;
 import io.quorate.deploy.harness.ReleasedKvctl;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,7 +112,17 @@ class ReleasedKvctlIT {
 
     private static final Pattern ERROR = Pattern.compile("(?m)^kvctl(?!.*there is no key).*");
 
+    private static ReleasedKvctl third;
+    private static ReleasedKvctl fourth;
+
     @TempDir private Path files;
+
+    /** A fresh machine compiles the releases here, which must not count toward the timeout. */
+    @BeforeAll
+    static void loadReleases() throws IOException {
+        third = new ReleasedKvctl(ReleasedDistribution.THIRD);
+        fourth = new ReleasedKvctl(ReleasedDistribution.FOURTH);
+    }
 
     @Test
     void eachCommandIsRightOrRefused()
@@ -120,8 +131,6 @@ class ReleasedKvctlIT {
         Files.writeString(
                 files.resolve("lines"),
                 "{\"key\":\"a/line\",\"value\":\"z\"}\n{\"key\":\"c/line\",\"value\":\"z\"}\n");
-        var third = new ReleasedKvctl(ReleasedDistribution.THIRD);
-        var fourth = new ReleasedKvctl(ReleasedDistribution.FOURTH);
         try (var cluster = LocalCluster.startedWithStableLeader("released-kvctl", 3);
                 var threads = Executors.newCachedThreadPool()) {
             // A move could leave the outcome of a command unknown.
