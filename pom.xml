@@ -109,8 +109,6 @@
     <jit.inlining>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.inlining>
     <!-- With the whole heap from the start, the server's tests collect garbage less often. -->
     <server.jit.options>${jit.inlining} -Xms2g</server.jit.options>
-    <!-- The JDK's tools start with a heap of 8 MiB, and would collect garbage until it has grown. -->
-    <javac.heap>1g</javac.heap>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
   </properties>
 
@@ -431,16 +429,6 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -622,7 +610,8 @@
             <additionalJOptions>
               <option>-J-XX:TieredStopAtLevel=1</option>
               <option>-J-XX:+UseSerialGC</option>
-              <option>-J-Xms${javac.heap}</option>
+              <!-- Javadoc starts with a heap of 8 MiB, and would collect garbage until it has grown. -->
+              <option>-J-Xms1g</option>
             </additionalJOptions>
           </configuration>
           <executions>
@@ -777,23 +766,18 @@
             </execution>
           </executions>
         </plugin>
+        <!-- The compiler runs in Maven's JVM, so it warms up once for all modules. .mvn/jvm.config opens
+             the compiler's packages to Error Prone. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
             <release>${java.version}</release>
-            <fork>true</fork>
-            <executable>${java.home}/bin/javac</executable>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-XX:+UseTransparentHugePages</arg>
-              <arg>-J-Xlog:pagesize=off</arg>
-              <arg>-J-Xms${javac.heap}</arg>
             </compilerArgs>
           </configuration>
         </plugin>

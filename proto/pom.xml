@@ -57,11 +57,6 @@
           <compilerArgs combine.self="override">
             <arg>--class-path=${oldest.path}:${others.path}</arg>
             <arg>-Xlint:none</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-XX:+UseTransparentHugePages</arg>
-            <arg>-J-Xlog:pagesize=off</arg>
-            <arg>-J-Xms${javac.heap}</arg>
           </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>
