@@ -241,6 +241,25 @@
           </environmentVariables>
         </configuration>
         <executions>
+          <!-- Many of the later tests run the releases. One JVM compiles them, two at a time. -->
+          <execution>
+            <id>releases</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>(${process.tags}) &amp; releases</groups>
+              <properties>
+                <configurationParameters>
+                  junit.jupiter.execution.parallel.enabled=true
+                  junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+                  junit.jupiter.execution.parallel.config.strategy=fixed
+                  junit.jupiter.execution.parallel.config.fixed.parallelism=2
+                  junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
+                </configurationParameters>
+              </properties>
+            </configuration>
+          </execution>
           <!-- These tests wait for elections and leases much of the time, so four run at once. -->
           <execution>
             <id>embedded</id>
@@ -259,7 +278,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>(${process.tags}) &amp; !embedded &amp; !alone</groups>
+              <groups>(${process.tags}) &amp; !embedded &amp; !alone &amp; !releases</groups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>

@@ -117,7 +117,7 @@ class ReleasedKvctlIT {
 
     @TempDir private Path files;
 
-    /** A fresh machine compiles the releases here, which must not count toward the timeout. */
+    /** If this class runs alone, it may compile the releases here, outside the timeout. */
     @BeforeAll
     static void loadReleases() throws IOException {
         third = new ReleasedKvctl(ReleasedDistribution.THIRD);
