@@ -311,6 +311,9 @@
               </excludes>
               <systemPropertyVariables>
                 <chart.installer>BOTH</chart.installer>
+                <chaos.long>true</chaos.long>
+                <quorate.etcd.calls>4000</quorate.etcd.calls>
+                <quorate.project.clusters>50</quorate.project.clusters>
               </systemPropertyVariables>
             </configuration>
           </plugin>

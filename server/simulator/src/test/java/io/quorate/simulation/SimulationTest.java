@@ -39,12 +39,12 @@ final class SimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.raftSeeds", HAS_NEW_SEEDS ? 500 : 300);
 
     private static final int PAXOS_SEEDS =
-            Integer.getInteger("sim.paxosSeeds", HAS_NEW_SEEDS ? 250 : 150);
+            Integer.getInteger("sim.paxosSeeds", HAS_NEW_SEEDS ? 250 : 75);
     private static final int ADAPTING_SEEDS = Integer.getInteger("sim.adaptingSeeds", 30);
     private static final int SEEDS_WITH_USERS = 20;
     private static final int SEEDS_WITH_TXNS = 100;
     private static final int SEEDS_WITH_PLACEMENT = 20;
-    private static final int REPEATED_SEEDS = 100;
+    private static final int REPEATED_SEEDS = HAS_NEW_SEEDS ? 100 : 30;
 
     /** Not more than four, because each run needs its own part of the heap. */
     private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());

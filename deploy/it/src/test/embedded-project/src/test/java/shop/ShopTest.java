@@ -18,14 +18,15 @@ import java.util.concurrent.locks.LockSupport;
 class ShopTest {
 
     private static final Bytes KEY = Bytes.utf8("order");
+    private static final int CLUSTERS = Integer.getInteger("clusters");
 
     @Test
-    void fiftyClustersTakeNoMoreThreadsAndFilesThanFive() throws IOException {
+    void manyClustersTakeNoMoreThreadsAndFilesThanFive() throws IOException {
         Files.writeString(Path.of("class-path"), System.getProperty("java.class.path"));
         for (int number = 1; number <= 5; number++) aWriteOutlivesTheLeader(number);
         int threads = threads();
         int files = files();
-        for (int number = 6; number <= 50; number++) aWriteOutlivesTheLeader(number);
+        for (int number = 6; number <= CLUSTERS; number++) aWriteOutlivesTheLeader(number);
 
         // The libraries end their idle threads by timers.
         long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();

@@ -67,8 +67,8 @@ final class ChaosCampaign {
         String replay =
                 String.format(
                         "mvn verify -Dtest=%s -Dchaos.seed=%d -Dchaos.rounds=1"
-                                + " -Dchaos.members=%d -Dchaos.kills=%d",
-                        test, seed, MEMBERS, FaultSchedule.KILLS_OF_LEADERS);
+                                + " -Dchaos.members=%d -Dchaos.kills=%d -Dchaos.long=%b",
+                        test, seed, MEMBERS, FaultSchedule.KILLS_OF_LEADERS, FaultSchedule.IS_LONG);
         System.out.println(test + ", round of seed " + seed + ": " + replay);
         String name = test + "-" + seed;
         try (ChaosTarget target = factory.create(name, MEMBERS)) {

@@ -8,13 +8,19 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The faults of a round. The set is always the same, so that each round covers every kind. The seed
- * chooses their order, victims, durations and combinations.
+ * The faults of a round. Each round has every kind of fault. The seed chooses their order, victims,
+ * durations and combinations.
  */
 final class FaultSchedule {
 
+    /**
+     * In a long round, each kind of fault strikes both a leader and a follower. In a short round,
+     * it strikes one of the two, and in the round of the next seed the other.
+     */
+    static final boolean IS_LONG = Boolean.getBoolean("chaos.long");
+
     /** The soak has 15. */
-    static final int KILLS_OF_LEADERS = Integer.getInteger("chaos.kills", 3);
+    static final int KILLS_OF_LEADERS = Integer.getInteger("chaos.kills", IS_LONG ? 3 : 1);
 
     private static final int KILLS_OF_FOLLOWERS = Math.ceilDiv(KILLS_OF_LEADERS, 3);
 
@@ -29,7 +35,11 @@ final class FaultSchedule {
     private final SplittableRandom random;
     private final List<FaultType> types;
 
+    /** A short round strikes the leader when this count, which starts at the seed, is even. */
+    private long turns;
+
     private FaultSchedule(long seed, Set<FaultType> types) {
+        this.turns = seed;
         this.random = new SplittableRandom(seed);
         this.types = List.copyOf(EnumSet.copyOf(types)); // in the order of their declaration
     }
@@ -58,21 +68,29 @@ final class FaultSchedule {
         for (int i = 0; i < KILLS_OF_FOLLOWERS; i++) deck.add(follower(FaultType.KILL));
         for (FaultType type : types) {
             if (type == FaultType.KILL) continue;
-            deck.add(leader(type));
-            deck.add(follower(type));
+            deck.addAll(bothOrInTurn(leader(type), follower(type)));
         }
         deck.add(new Fault.Two(FaultType.KILL, FaultType.KILL, follower(), duration()));
         deck.add(new Fault.Two(any(), any(), follower(), duration()));
         deck.add(new Fault.All(FaultType.KILL, duration()));
         deck.add(new Fault.All(any(), duration()));
         if (types.contains(FaultType.DEAF)) { // then to some, too
-            for (boolean ofLeader : List.of(true, false)) {
-                deck.add(new Fault.OneWay(ofLeader, follower(), duration()));
-                deck.add(new Fault.Halves(ofLeader, follower(), duration()));
-            }
+            deck.addAll(
+                    bothOrInTurn(
+                            new Fault.OneWay(true, follower(), duration()),
+                            new Fault.OneWay(false, follower(), duration())));
+            deck.addAll(
+                    bothOrInTurn(
+                            new Fault.Halves(true, follower(), duration()),
+                            new Fault.Halves(false, follower(), duration())));
         }
         deck.add(new Fault.RollingRestart());
         return deck;
+    }
+
+    private List<Fault> bothOrInTurn(Fault ofLeader, Fault ofFollower) {
+        if (IS_LONG) return List.of(ofLeader, ofFollower);
+        return List.of(turns++ % 2 == 0 ? ofLeader : ofFollower);
     }
 
     private Fault leader(FaultType type) {

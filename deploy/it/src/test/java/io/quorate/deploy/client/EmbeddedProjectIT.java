@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 @Timeout(900)
 final class EmbeddedProjectIT {
 
+    /** How many clusters the project starts and stops, one after the other, to show a leak. */
+    private static final int CLUSTERS = Integer.getInteger("quorate.project.clusters", 15);
+
     @TempDir private Path directory;
 
     @Test
@@ -32,11 +35,14 @@ final class EmbeddedProjectIT {
         Path project = OutsideProject.copy("embedded-project", directory);
         String output =
                 OutsideProject.build(
-                        project, "-Djit.options=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", "test");
+                        project,
+                        "-Djit.options=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+                        "-Dclusters=" + CLUSTERS,
+                        "test");
 
         assertTrue(output.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), output);
         output.lines()
-                .filter(line -> line.matches("(cluster (2|50)|threads:) .*"))
+                .filter(line -> line.matches("(cluster (2|" + CLUSTERS + ")|threads:) .*"))
                 .forEach(System.out::println);
 
         // Maven gives a project the versions that our libraries name, not those that we manage.

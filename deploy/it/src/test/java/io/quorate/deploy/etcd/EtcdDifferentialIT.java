@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 class EtcdDifferentialIT {
 
     private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int CALLS = Integer.getInteger("quorate.etcd.calls", 4_000);
+    private static final int CALLS = Integer.getInteger("quorate.etcd.calls", 1_500);
 
     private final Set<String> errors = new TreeSet<>();
     private Random random;
