@@ -200,9 +200,11 @@ public final class ResponseBudget {
         long remaining = bytesMax - reserved - node.pending.get() - node.estimate.get();
         if (remaining > 0) return remaining;
         long now = clock.getAsLong();
-        if (now - node.checkedNanos < CHECK_NANOS_MIN) return remaining;
-        node.checkedNanos = now;
-        node.estimate.set(inBuffers.getAsLong());
+        if (now - node.checkedNanos >= CHECK_NANOS_MIN) {
+            // The estimate is set first, because another thread that sees the new time trusts it.
+            node.estimate.set(inBuffers.getAsLong());
+            node.checkedNanos = now;
+        }
         return bytesMax - reserved - node.pending.get() - node.estimate.get();
     }
 

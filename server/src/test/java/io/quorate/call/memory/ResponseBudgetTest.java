@@ -8,8 +8,11 @@ import io.quorate.core.engine.GroupId;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.function.LongSupplier;
 
 class ResponseBudgetTest {
 
@@ -35,6 +38,24 @@ class ResponseBudgetTest {
         room.sent(MIB);
         assertTrue(room.hasCapacity(), "all of it was taken");
         assertEquals(1, looks);
+    }
+
+    @Test
+    void aResponseIsNotRefusedWhileAnotherThreadChecksTheBuffers() {
+        Queue<Runnable> duringCheck = new ArrayDeque<>();
+        LongSupplier emptyBuffers =
+                () -> {
+                    if (!duringCheck.isEmpty()) duringCheck.remove().run();
+                    return 0;
+                };
+        var budget = new ResponseBudget(4 * MIB, emptyBuffers, () -> 0);
+        List<Boolean> answers = new ArrayList<>();
+        duringCheck.add(() -> answers.add(budget.hasCapacityFor(MIB)));
+        budget.sent(4 * MIB);
+
+        answers.add(budget.hasCapacity());
+
+        assertEquals(List.of(true, true), answers);
     }
 
     @Test
