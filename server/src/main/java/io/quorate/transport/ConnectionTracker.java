@@ -76,7 +76,8 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void drop(Channel connection) {
+    /** Closes a connection at once, and discards what it has not sent. */
+    public static void drop(Channel connection) {
         if (connection.isRegistered()) connection.unsafe().close(connection.voidPromise());
     }
 

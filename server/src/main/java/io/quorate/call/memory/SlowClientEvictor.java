@@ -1,6 +1,8 @@
 package io.quorate.call.memory;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -19,6 +21,9 @@ import java.util.stream.Collectors;
  * Resets streams whose clients do not read their responses, but only while the response budget is
  * used up. If only a group's share is, it looks only at that group's connections. Otherwise clients
  * may take their time. Runs on the event loop.
+ *
+ * <p>A reset does not free the responses that are already queued for the socket. So while the whole
+ * budget is used up, this class also closes connections whose sockets accept no bytes.
  */
 public final class SlowClientEvictor {
 
@@ -31,9 +36,13 @@ public final class SlowClientEvictor {
     /** A stream's flow-control window, and since when it has not changed. */
     private record WindowSample(int window, long sinceNanos) {}
 
+    /** The buffer that a socket is sending, how much of it has gone, and since when. */
+    private record SocketSample(int bufferIdentity, long sentBytes, long sinceNanos) {}
+
     private final ConnectionTracker connections;
     private final ResponseBudget budget;
     private Map<Http2Stream, WindowSample> waiting = new HashMap<>();
+    private Map<Channel, SocketSample> sending = Map.of();
 
     public SlowClientEvictor(ConnectionTracker connections, ResponseBudget budget) {
         this.connections = connections;
@@ -43,6 +52,34 @@ public final class SlowClientEvictor {
     /** Checks for clients that do not read. Called periodically. */
     public void check(long nowNanos) {
         boolean isFull = !budget.hasCapacity();
+        sending = isFull ? closeStalledSockets(nowNanos) : Map.of();
+        resetStalledStreams(isFull, nowNanos);
+    }
+
+    /** Returns a sample of each remaining connection that has bytes to send. */
+    private Map<Channel, SocketSample> closeStalledSockets(long nowNanos) {
+        Map<Channel, SocketSample> samples = new HashMap<>();
+        for (Channel connection : connections.open()) {
+            ChannelOutboundBuffer queue = connection.unsafe().outboundBuffer();
+            if (queue == null || queue.isEmpty()) continue;
+            int buffer = System.identityHashCode(queue.current());
+            SocketSample before = sending.get(connection);
+            boolean isStalled =
+                    before != null
+                            && before.bufferIdentity() == buffer
+                            && before.sentBytes() == queue.currentProgress();
+            SocketSample seen =
+                    isStalled
+                            ? before
+                            : new SocketSample(buffer, queue.currentProgress(), nowNanos);
+            if (nowNanos - seen.sinceNanos() >= UNREAD_NANOS_MAX)
+                ConnectionTracker.drop(connection);
+            else samples.put(connection, seen);
+        }
+        return samples;
+    }
+
+    private void resetStalledStreams(boolean isFull, long nowNanos) {
         Set<SocketAddress> inTheWay =
                 budget.unreadCalls().stream()
                         .filter(call -> call.responses().isShort())

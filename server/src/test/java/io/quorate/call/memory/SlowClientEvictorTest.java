@@ -9,6 +9,8 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelOption;
 import io.quorate.core.engine.GroupId;
 import io.quorate.transport.ConnectionTracker;
 import io.quorate.transport.LoopbackGrpcServer;
@@ -23,6 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -145,6 +151,31 @@ final class SlowClientEvictorTest {
         for (int i = 0; i < 3; i++) tenSecondsPass();
         assertEquals(List.of("ended in 3"), List.copyOf(events));
         assertEquals(1, memory.responses().unreadCalls().size());
+    }
+
+    @Test
+    void aSocketThatAcceptsNoBytesIsClosedOnlyWhileTheBudgetIsUsedUp() throws IOException {
+        try (var client = new Socket()) {
+            client.setReceiveBufferSize(WINDOW_BYTES);
+            client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
+            while (connections.count() == 0) loop.run(() -> {});
+            loop.run(() -> {
+                var socket = connections.open().getFirst().pipeline().firstContext();
+                socket.channel().config().setOption(ChannelOption.SO_SNDBUF, WINDOW_BYTES);
+                var _ = socket.writeAndFlush(Unpooled.wrappedBuffer(new byte[8 << 20]));
+            });
+            for (int i = 0; i < 5; i++) tenSecondsPass();
+            assertEquals(1, connections.count(), "the budget has room");
+
+            memory.responses().pending(BUDGET_BYTES);
+            for (int i = 0; i < 5; i++) {
+                client.getInputStream().skipNBytes(1 << 20);
+                tenSecondsPass();
+            }
+            assertEquals(1, connections.count(), "the client reads");
+
+            while (connections.count() == 1) tenSecondsPass();
+        }
     }
 
     private Reader open(ManagedChannel through, int group) {
