@@ -39,6 +39,8 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>A unary call waits for free memory before it fetches a large response from the leader.
+ *   <li>A smaller unary response arrives without waiting. If the responses that have arrived in
+ *       part take too much memory together, their calls are ended.
  *   <li>A read-only stream is ended, and the client resumes it. Waiting would save no memory,
  *       because the leader sends up to a full flow-control window in advance.
  * </ul>
@@ -61,13 +63,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
      */
     private static final long ROOM_SECONDS_MAX = 20;
 
+    /** A call is never ended for the memory of a response of up to this size. */
+    private static final long HARMLESS_BYTES_MAX = 32 << 10;
+
     private final EventLoop loop;
     private final CallMeter meter = CallMeter.ofCall();
     private final ServerCall<Q, A> client;
     private final ForwardingChannels.Target target;
     private final GrpcErrors failures;
     private final Supplier<StatusRuntimeException> unreachable;
-    private final SendTracer sendTracer = new SendTracer();
+    private final Tracer tracer = new Tracer();
     private final ClientCall<Q, A> leader;
     private final ScheduledFuture<?> connectTimer;
     private boolean isRequestDue;
@@ -81,6 +86,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
      * unread responses until the forwarded call ends.
      */
     private long reservedBytes;
+
+    private long receivedBytes;
 
     /**
      * The request of a unary call. It is held here until the client half-closes (finishes sending),
@@ -122,7 +129,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         CallOptions options =
                 CallOptions.DEFAULT
                         .withMaxInboundMessageSize(Integer.MAX_VALUE)
-                        .withStreamTracerFactory(sendTracer);
+                        .withStreamTracerFactory(tracer);
         this.leader = target.channel().newCall(client.getMethodDescriptor(), options);
         this.connectTimer =
                 loop.schedule(this::checkConnected, CONNECT_MILLIS_MAX, TimeUnit.MILLISECONDS);
@@ -157,7 +164,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     private void checkConnected() {
-        if (!sendTracer.wasSent) cancel("no connection to the leader");
+        if (!tracer.wasSent) cancel("no connection to the leader");
     }
 
     /**
@@ -230,13 +237,22 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     private void awaitRoom(long bytes) {
-        Runnable giveUp =
-                () -> {
-                    endEarly(MemoryLimiter.TOO_MANY_RESPONSES);
-                    if (!isCancelled) cancel("this member has no room for the response");
-                };
-        stallTimer = Optional.of(loop.schedule(giveUp, ROOM_SECONDS_MAX, TimeUnit.SECONDS));
+        stallTimer =
+                Optional.of(loop.schedule(this::dropResponse, ROOM_SECONDS_MAX, TimeUnit.SECONDS));
         requestWhenThereIsRoom(bytes);
+    }
+
+    /** Ends a unary call for lack of memory. A write's outcome is then unknown to its client. */
+    private void dropResponse() {
+        endEarly(MemoryLimiter.TOO_MANY_RESPONSES);
+        if (!isCancelled) cancel("this member has no room for the response");
+    }
+
+    /** Counts bytes of a response that has not arrived whole, which gRPC buffers meanwhile. */
+    private void received(long bytes) {
+        receivedBytes += bytes;
+        boolean isUnbounded = isUnary() && reservedBytes == 0 && receivedBytes > HARMLESS_BYTES_MAX;
+        if (isUnbounded && !isCancelled && meter.responses().isUnderPressure()) dropResponse();
     }
 
     private void requestWhenThereIsRoom(long bytes) {
@@ -339,13 +355,16 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
      */
     private StatusRuntimeException refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
-        if (!sendTracer.wasSent || isOlderRelease || isRead) return unreachable.get();
+        if (!tracer.wasSent || isOlderRelease || isRead) return unreachable.get();
         if (!isUnary()) return status.asRuntimeException();
         String lost = "this member has handed the request on to " + target.leader();
         return failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer"));
     }
 
     private final class ResponseListener extends ClientCall.Listener<A> {
+
+        /** Whether a response was dropped because it arrived after this node's cancellation. */
+        private boolean hasDiscarded;
 
         @Override
         public void onHeaders(Metadata headers) {
@@ -356,7 +375,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
         @Override
         public void onMessage(A response) {
-            if (!isCancelled) relay(response);
+            if (isCancelled) hasDiscarded = true;
+            else relay(response);
         }
 
         @Override
@@ -366,17 +386,19 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
         /**
          * Switches to the event loop if necessary. gRPC may call this method on another thread if
-         * the leader's host name cannot be resolved.
+         * the leader's host name cannot be resolved. The leader's success may overtake a
+         * cancellation, but is no success for a client that has missed a response.
          */
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (loop.inEventLoop()) ended(status, trailers);
+            if (hasDiscarded && status.isOk()) onClose(Status.CANCELLED, new Metadata());
+            else if (loop.inEventLoop()) ended(status, trailers);
             else loop.execute(() -> ended(status, trailers));
         }
     }
 
-    /** Records whether any part of a call was sent to the leader. */
-    private static final class SendTracer extends ClientStreamTracer.Factory {
+    /** Records whether any part of a call was sent to the leader, and what has come back. */
+    private final class Tracer extends ClientStreamTracer.Factory {
 
         private volatile boolean wasSent;
 
@@ -387,6 +409,11 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
                 @Override
                 public void streamCreated(io.grpc.Attributes transport, Metadata sent) {
                     wasSent = true;
+                }
+
+                @Override
+                public void inboundWireSize(long bytes) {
+                    received(bytes);
                 }
             };
         }

@@ -38,7 +38,7 @@ public final class ResponseBudget {
 
     /**
      * Memory is under pressure when the connections' buffers exceed the response budget by this
-     * factor. Responses alone cannot reach that level; it takes unread incoming requests too.
+     * factor. Responses alone cannot reach that level; it takes incoming messages too.
      */
     private static final double PRESSURE_FACTOR = 1.25;
 
@@ -134,8 +134,8 @@ public final class ResponseBudget {
         return node.pending.get() + inBuffers.getAsLong();
     }
 
-    /** Whether connection buffers are well over budget, as when incoming requests pile up. */
-    boolean isUnderPressure() {
+    /** Whether connection buffers are well over budget, as when incoming messages pile up. */
+    public boolean isUnderPressure() {
         return inBuffers.getAsLong() > PRESSURE_FACTOR * bytesMax;
     }
 

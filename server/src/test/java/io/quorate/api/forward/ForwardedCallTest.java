@@ -20,6 +20,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.quorate.adapter.tls.PlainPorts;
 import io.quorate.api.LocalCall;
@@ -64,6 +65,7 @@ final class ForwardedCallTest {
     private final TestEventLoop loop = new TestEventLoop();
     private final List<String> toLeader = new CopyOnWriteArrayList<>();
     private ClientCall.Listener<?> fromLeader;
+    private ClientStreamTracer wire;
     private boolean isConnected;
     private volatile Optional<StatusRuntimeException> streamEnd = Optional.empty();
     private final ManagedChannel channel =
@@ -174,6 +176,43 @@ final class ForwardedCallTest {
     }
 
     @Test
+    void aResponseThatArrivesInPartsIsDroppedWhenTheBuffersAreOverTheBudget() {
+        inGroup(() -> forward(new RecordingServerCall()));
+        loop.run(() -> wire.inboundWireSize(1 << 20));
+        assertEquals(List.of(), toLeader);
+
+        ByteBuf others = memory.buffers().directBuffer(BUDGET_BYTES * 3 / 2);
+        try {
+            loop.run(() -> wire.inboundWireSize(1));
+            assertEquals(List.of("half-close", "cancel", "request " + Integer.MAX_VALUE), toLeader);
+
+            toLeader.clear();
+            inGroup(() -> forward(new RecordingServerCall()));
+            loop.run(() -> wire.inboundWireSize(1 << 10));
+            assertEquals(List.of(), toLeader, "a small response takes little memory");
+        } finally {
+            others.release();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // It is the listener of this call.
+    void aSuccessThatOvertakesTheCancellationDoesNotHideALostResponse() {
+        inGroup(() -> {
+            var relay = forward(unreadStream(KvGrpc.getPutMethod()));
+            relay.onHalfClose();
+            relay.abandon();
+            ((ClientCall.Listener<PutResponse>) fromLeader)
+                    .onMessage(PutResponse.getDefaultInstance());
+            fromLeader.onClose(Status.OK, new Metadata());
+        });
+
+        assertEquals(
+                ErrorReason.OUTCOME_UNKNOWN,
+                GrpcErrors.detail(streamEnd.orElseThrow()).getReason());
+    }
+
+    @Test
     void aStreamEndsIfThereIsNoRoomForItsResponse() {
         share.pending(BUDGET_BYTES);
         inGroup(this::relayPageToAClientThatDoesNotRead);
@@ -240,11 +279,11 @@ final class ForwardedCallTest {
         public <Q, A> ClientCall<Q, A> interceptCall(
                 MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             var stream = ClientStreamTracer.StreamInfo.newBuilder().build();
-            if (isConnected)
-                options.getStreamTracerFactories()
-                        .getFirst()
-                        .newClientStreamTracer(stream, new Metadata())
-                        .streamCreated(Attributes.EMPTY, new Metadata());
+            wire =
+                    options.getStreamTracerFactories()
+                            .getFirst()
+                            .newClientStreamTracer(stream, new Metadata());
+            if (isConnected) wire.streamCreated(Attributes.EMPTY, new Metadata());
             return new ClientCall<>() {
                 @Override
                 public void start(Listener<A> responses, Metadata headers) {
