@@ -323,7 +323,8 @@ enum Setting {
             Group.STORAGE,
             "SIZE",
             "32MiB",
-            "How much of the store's files the node keeps in memory."),
+            "How much of the store's files the node keeps in memory. This cache may also use the"
+                    + " free part of --store-memtable-size."),
     STORE_MEMTABLE_SIZE(
             Group.STORAGE,
             "SIZE",
