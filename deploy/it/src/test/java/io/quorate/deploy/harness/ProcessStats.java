@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -13,8 +12,9 @@ import java.util.stream.Stream;
 /** What a running process takes of the machine. */
 public final class ProcessStats {
 
-    private static final Pattern GENERATION_USED =
-            Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
+    /** A row of jcmd's histogram: its rank, the count of objects, their bytes and their class. */
+    private static final Pattern CLASS_ROW =
+            Pattern.compile("^ *\\d+: +\\d+ +(?<bytes>\\d+) +(?<name>\\S+)", Pattern.MULTILINE);
 
     /** A thread's line in /proc. Its times are the 12th and 13th field after the name. */
     private static final Pattern THREAD_STAT =
@@ -53,18 +53,22 @@ public final class ProcessStats {
         }
     }
 
-    /** What a full collection leaves of a node's heap, in bytes. */
+    /**
+     * The bytes of a node's objects after a full collection. The collector does not always close
+     * the gaps between them, but fills those with objects of its own, which do not count.
+     */
     public static long liveHeapBytes(Path jcmd, long pid) {
-        SystemCommands.run(jcmd.toString(), Long.toString(pid), "GC.run");
-        String heap = SystemCommands.run(jcmd.toString(), Long.toString(pid), "GC.heap_info");
-        List<Long> used =
-                GENERATION_USED
-                        .matcher(heap)
+        String classes =
+                SystemCommands.run(jcmd.toString(), Long.toString(pid), "GC.class_histogram");
+        long bytes =
+                CLASS_ROW
+                        .matcher(classes)
                         .results()
-                        .map(match -> Long.parseLong(match.group(1)))
-                        .toList();
-        if (used.size() != 2) throw new AssertionError("not the heap that was expected: " + heap);
-        return (used.getFirst() + used.getLast()) << 10;
+                        .filter(row -> !row.group("name").contains("jdk.internal.vm.Filler"))
+                        .mapToLong(row -> Long.parseLong(row.group("bytes")))
+                        .sum();
+        if (bytes == 0) throw new AssertionError("not a histogram of classes: " + classes);
+        return bytes;
     }
 
     /** Its resident memory, in bytes. */
