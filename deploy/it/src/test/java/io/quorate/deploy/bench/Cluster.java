@@ -259,6 +259,11 @@ final class Cluster implements AutoCloseable {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
+    /** The processor time of the nodes' JIT compilers. */
+    Duration compilerCpu() {
+        return threadCpu("C[12] Compiler.*");
+    }
+
     /** The resident memory of the node that has most. */
     long residentBytesMax() {
         return pids().stream().mapToLong(ProcessStats::residentBytes).max().orElseThrow();

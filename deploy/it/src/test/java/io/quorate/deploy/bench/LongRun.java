@@ -33,11 +33,12 @@ import java.util.stream.Stream;
                 scrub at four times their usual rate, and every minute a backup is saved and a
                 replica moves.
 
-                The load first fills the nodes' caches and logs, which takes a fixed number of
-                updates. After each round that follows, the load pauses, the history is compacted,
-                and the nodes collect their garbage. The run fails if a figure grows beyond its
-                limit after the first third of the rounds. The rate has no limit, because it
-                depends on the machine.
+                The load first fills the nodes' caches and logs. After each round that follows,
+                the load pauses, the history is compacted, and the nodes collect their garbage.
+                The run fails if a figure grows beyond its limit after the first third of the
+                rounds. The rate has no limit, because it changes with the machine's speed. The
+                cost has one instead: it is the nodes' processor time, without that of their JIT
+                compilers, as a multiple of the load generator's.
                 Needs jcmd of a JDK 25, in JAVA_HOME or under /usr/lib/jvm.
                 """)
 final class LongRun extends Scenario {
@@ -46,9 +47,6 @@ final class LongRun extends Scenario {
     private static final List<String> NODES = List.of("n0", "n1", "n2", "n3");
     private static final int UPDATERS = 8;
     private static final int WATCHERS = 2;
-
-    /** After so many updates the caches and logs are full, and the nodes should grow no more. */
-    private static final int FILLING_UPDATES = 200_000;
 
     private static final int FILLING_STEP_SECONDS = 60;
     private static final Duration LEASE_PAUSE = Duration.ofMillis(20);
@@ -63,6 +61,7 @@ final class LongRun extends Scenario {
         FILES("open files", 25),
         RESIDENT("resident, MiB", 10),
         DISK("disk, MiB", 25),
+        COST("cost", 15),
         RATE("updates a second", Double.POSITIVE_INFINITY);
 
         final String title;
@@ -74,11 +73,17 @@ final class LongRun extends Scenario {
         }
     }
 
+    /** The {@link Figure#RATE} and the {@link Figure#COST} of one round. */
+    private record Round(double rate, double cost) {}
+
     @Option(names = "--rounds", description = "Rounds of load; at least 3.")
     int rounds = 6;
 
     @Option(names = "--seconds", description = "Seconds of load in each round.")
     int seconds = 600;
+
+    @Option(names = "--fill", description = "Updates that fill the nodes' caches and logs.")
+    int fillingUpdates = 200_000;
 
     @Override
     void measure() throws IOException, InterruptedException {
@@ -96,9 +101,10 @@ final class LongRun extends Scenario {
             client.placement().pause();
             List<ChurnLoad> loads = List.of(inDefault, inPlaced);
             Path backups = directory();
-            while (updates(loads) < FILLING_UPDATES) {
-                double rate = runRound(FILLING_STEP_SECONDS, loads, groups, backups);
-                check(rate > 0, "no update has succeeded in a minute");
+            while (updates(loads) < fillingUpdates) {
+                Round step = runRound(FILLING_STEP_SECONDS, loads, groups, backups);
+                check(step.rate > 0, "no update has succeeded in a minute");
+                System.err.printf("filling: %,.0f updates a second%n", step.rate);
             }
             printHead(
                     Stream.concat(
@@ -107,19 +113,20 @@ final class LongRun extends Scenario {
                             .toArray(String[]::new));
             List<Map<Figure, Double>> samples = new ArrayList<>();
             for (int round = 1; round <= rounds; round++) {
-                double rate = runRound(seconds, loads, groups, backups);
+                Round done = runRound(seconds, loads, groups, backups);
                 loads.forEach(ChurnLoad::compactAll);
-                samples.add(sample(cluster, jcmd, rate));
-                printRow(Integer.toString(round), samples.getLast(), "%,.1f");
+                samples.add(sample(cluster, jcmd, done));
+                printRow(Integer.toString(round), samples.getLast(), "%,.2f");
             }
             report(samples.subList(rounds / 3 - 1, rounds), loads);
         }
     }
 
-    /** Returns the updates a second. */
-    private static double runRound(
+    private static Round runRound(
             int seconds, List<ChurnLoad> loads, PlacedGroups groups, Path backups) {
         long before = updates(loads);
+        Duration nodesBefore = cpuWithoutCompilers(groups.cluster());
+        Duration loadBefore = ProcessStats.cpu(ProcessHandle.current().pid());
         long endNanos = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         List<CompletableFuture<Void>> tasks = new ArrayList<>();
         for (ChurnLoad load : loads) {
@@ -132,7 +139,15 @@ final class LongRun extends Scenario {
         }
         tasks.add(repeat(() -> moveAndSave(groups, backups), MOVE_PAUSE, endNanos));
         tasks.forEach(CompletableFuture::join);
-        return (double) (updates(loads) - before) / seconds;
+        Duration ofNodes = cpuWithoutCompilers(groups.cluster()).minus(nodesBefore);
+        Duration ofLoad = ProcessStats.cpu(ProcessHandle.current().pid()).minus(loadBefore);
+        return new Round(
+                (double) (updates(loads) - before) / seconds,
+                (double) ofNodes.toNanos() / ofLoad.toNanos());
+    }
+
+    private static Duration cpuWithoutCompilers(Cluster cluster) {
+        return cluster.cpu().minus(cluster.compilerCpu());
     }
 
     private static long updates(List<ChurnLoad> loads) {
@@ -161,7 +176,7 @@ final class LongRun extends Scenario {
         groups.cluster().repeatUntilDone("backup save " + backups + " --keep 2");
     }
 
-    private static Map<Figure, Double> sample(Cluster cluster, Path jcmd, double rate) {
+    private static Map<Figure, Double> sample(Cluster cluster, Path jcmd, Round round) {
         Polling.await(
                 "the nodes have removed the compacted history",
                 () ->
@@ -178,7 +193,8 @@ final class LongRun extends Scenario {
                         .mapToLong(i -> bytesIn(cluster.dataDir(i).toFile()))
                         .sum();
         sample.put(Figure.DISK, disk / MIB);
-        sample.put(Figure.RATE, rate);
+        sample.put(Figure.COST, round.cost);
+        sample.put(Figure.RATE, round.rate);
         return sample;
     }
 

@@ -42,7 +42,7 @@ record Side(Cluster cluster, Program load) {
         return new Usage(
                 System.nanoTime(),
                 cluster.cpu(),
-                cluster.threadCpu("C[12] Compiler.*"),
+                cluster.compilerCpu(),
                 cluster.threadCpu("rocksdb:low"),
                 ProcessStats.cpu(load.process().pid()));
     }
